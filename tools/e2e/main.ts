@@ -25,6 +25,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   windows: ['windows/main.ts', 'the README, the tutorial and rsl-server work under Wine'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
   nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
+  swap: ['swap/main.ts', 'a running group changes its log and its transport (VM; --no-vm)'],
   rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
 };
 

@@ -2,7 +2,7 @@
  * Runs the supported RDMA combinations in a virtual machine. `--pairs` runs only enough of them to
  * cover every pair of choices, and `--smoke` only two.
  */
-import { withInternalOptions } from '@rsl/core/internal';
+import { emulatedTimings as timings } from '../vm/emulated-timings.ts';
 import { portsPerGroup } from './group.ts';
 import { type Combination, combinations, coverPairs, isSupported, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
@@ -10,19 +10,6 @@ import { checkCombination } from './scenario.ts';
 /** The smoke test runs from a bundle, which has neither an engine thread nor the NVM addon. */
 const isSmokeTest = ({ isolation, parts, store }: Combination): boolean =>
   store === 'file' && parts.length === 2 && isolation === 'inline';
-
-/** An emulated CPU cannot keep up with the default timers. */
-const timings = withInternalOptions({
-  tickMs: 500,
-  heartbeatMs: 1_000,
-  electionTimeoutMsMin: 4_000,
-  candidateTimeoutMsMin: 4_000,
-  learnRetryMs: 2_000,
-  statusIntervalMs: 3_000,
-  discoveryIntervalMs: 2_000,
-  leaderStallMs: 30_000,
-  learnStallMs: 60_000,
-});
 
 /** The broadest combinations run first, and then the quickest, so that a failure shows early. */
 const rankOf = ({ entry, isolation }: Combination): number =>

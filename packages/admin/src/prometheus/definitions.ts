@@ -36,6 +36,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'locales-differ': 0,
   'other-group': 0,
   'not-admitted': 0,
+  'needs-renewal': 0,
   'unknown-members': 0,
   'log-full': 0,
   'disk-stalled': 0,

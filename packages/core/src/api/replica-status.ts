@@ -21,7 +21,13 @@ export interface PeerStatus {
 /** A member of the configuration, as seen by one replica. */
 export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
+  /** The role in the configuration. `GroupHealth` says whether a voter is actually voting. */
   readonly role: 'voter' | 'observer';
+  /**
+   * True if the member runs with a log that the group does not list, and so does not vote until it
+   * is renewed. Such a peer does not count as `connected`.
+   */
+  readonly needsRenewal: boolean;
   /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
   readonly applicationVersion: number | undefined;
   /** The member's offer for `settings.memoryBytesMax`. Undefined until it replies. */

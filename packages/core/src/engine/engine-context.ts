@@ -26,7 +26,8 @@ export function createContext(options: LocalEngineOptions) {
   const inbox = new Inbox(clock, lifecycle);
   const timer = new TickTimer(clock, metrics, inbox, timings);
   const tracker = new MembershipTracker(self);
-  const peers = new PeerTable(self, tracker);
+  const identity = { id: self, store: options.recovered.info.store };
+  const peers = new PeerTable(identity, tracker);
   const outbound = new Outbound({ self, application, lifecycle, inbox, peers });
   const send = outbound.sendEngineMessage;
   const links = new LinkMonitor({ clock, logger, timings, timer, peers, send });
@@ -35,7 +36,7 @@ export function createContext(options: LocalEngineOptions) {
   const appends = new AppendQueue(log, quiescence);
   return {
     ...base,
-    identity: { id: self, store: options.recovered.info.store },
+    identity,
     all: new ComponentList(),
     alarms: new AlarmList(logger, options.application.emit),
     quiescence,

@@ -77,6 +77,15 @@ export class MembershipTracker {
     return this.#membership.members.some((member) => member.id === id);
   }
 
+  /**
+   * True if the latest configuration that this replica knows of lists `peer` with another log. The
+   * current one would not do, because an outdated log holds a configuration that still lists it.
+   */
+  needsRenewal({ id, store }: PeerIdentity): boolean {
+    const { members } = this.#laterMembership ?? this.#membership;
+    return members.some((member) => member.id === id && member.store !== store);
+  }
+
   setMembership(membership: Membership): void {
     this.#membership = membership;
     this.quorum = new Quorum(membership);

@@ -86,7 +86,8 @@ export class StatusReporter {
     const election = this.#deps.responder.electionStatusOf(id);
     // In Node 20, `{ ...a, b }` is 30 times slower, and callers may poll the status.
     const details = { store, role, applicationVersion, memoryBytesMax, release, election };
-    const status = Object.assign(peers.statusOf(member), details);
+    const needsRenewal = peers.needsRenewal(id);
+    const status = Object.assign(peers.statusOf(member), details, { needsRenewal });
     // Only a leader reports the progress of members.
     if (view?.role !== 'phase2' || lifecycle.isStopped) return status;
     const { executedThrough } = application.progress;

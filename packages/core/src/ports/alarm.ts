@@ -17,6 +17,7 @@ export interface Alarm {
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    *   Or a peer still has a group that was deleted here.
+   * - `needs-renewal`: this member does not vote, because the group lists another log for it.
    * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
    *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
@@ -52,6 +53,7 @@ export interface Alarm {
     | 'locales-differ'
     | 'other-group'
     | 'not-admitted'
+    | 'needs-renewal'
     | 'unknown-members'
     | 'log-full'
     | 'disk-stalled'

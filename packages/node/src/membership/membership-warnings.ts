@@ -7,11 +7,11 @@ export function warnOfMembership(
   listed: readonly PeerAddress[],
   logger: Logger,
 ): void {
-  logMembershipProblems(replica, logger);
+  logUntilMember(replica, logger);
   void warnOfMemberListMismatch(replica, listed, logger);
 }
 
-function logMembershipProblems(
+function logUntilMember(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
   logger: Logger,
 ): void {
@@ -21,24 +21,10 @@ function logMembershipProblems(
     const { configuration, members, self, store } = replica.status();
     if (configuration === checkedConfiguration) return;
     checkedConfiguration = configuration;
-    const member = members.find(({ id }) => id === self);
-    if (member === undefined) {
-      if (wasMember) return; // The node was removed, and will stop.
-      // Log at `info` level, because this is normal while the node is being added.
-      return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
-    }
-    wasMember = true;
-    // A member can vote only if its store ID (the ID of its log) matches the configuration.
-    if (member.store !== store) {
-      logger.warn(
-        { event: 'non-voter', store, memberStore: member.store },
-        'this member cannot vote, because its data was lost or is a copy; if voting does not ' +
-          `resume automatically, let member ${self} vote again with node.members.renew() or ` +
-          '`rsl members renew`. That needs a majority of the voters; if the group has none, ' +
-          'restart this member with the original data directory and log that it last voted ' +
-          'with. If a majority has lost those, keep the copies, and use `rsl recover`',
-      );
-    }
+    // A node that was a member has been removed, and will stop.
+    wasMember ||= members.some(({ id }) => id === self);
+    // Log at `info` level, because this is normal while the node is being added.
+    if (!wasMember) logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
   };
   replica.on('configuration', check);
   check();

@@ -22,6 +22,10 @@ interface ReplicaRecord extends Pick<PeerReport, 'executedThrough' | 'unanswered
   catchUp?: MemberOverview['catchUp'];
 }
 
+/** A member that needs renewal does not count as connected, but it answers. */
+const isReachable = ({ connected, needsRenewal = false }: ListedReplica): boolean =>
+  connected || needsRenewal;
+
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /** Returns the replica's monitor. From the first call on, the replica reports to its peers. */
@@ -99,9 +103,11 @@ export class GroupMonitor {
     const listed = [{ id: self, executedThrough, unansweredMs: 0 }, ...peers];
     const previous = this.#records;
     this.#records = new Map(listed.map((peer) => [peer.id, { ...previous.get(peer.id), ...peer }]));
+    // The last report of a member that has come back with another log may still show a voter.
+    for (const { id, needsRenewal } of members) if (needsRenewal) delete this.#records.get(id)?.report;
     this.#store(self, this.#report());
     const awaited = new Set(peers.map(({ id }) => id));
-    for (const { connected, id } of members) if (!connected) awaited.delete(id);
+    for (const member of members) if (!isReachable(member)) awaited.delete(member.id);
     if (awaited.size === 0) return;
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
@@ -132,7 +138,8 @@ export class GroupMonitor {
     initialSlot: number,
     targetSlot: number,
   ): MemberOverview {
-    const { addresses = {}, connected, id, role = 'non-member' } = member;
+    const { addresses = {}, id, role = 'non-member' } = member;
+    const connected = isReachable(member);
     const { isVoting = false, problem } = health.members.find((other) => other.id === id) ?? {};
     const record: Partial<ReplicaRecord> = this.#records.get(id) ?? {};
     const { executedThrough, report, reportedAtMs, unansweredMs = 0 } = record;

@@ -47,7 +47,7 @@ export async function checkLogLocation(
       `${log.location ?? 'the given store'} is empty; start with the existing log. If it is ` +
       'lost, or to change the log store, keep this data directory and start with an empty one. ' +
       'That needs a running majority of the voters without this node; see ' +
-      'docs/guide/nvm.md#move-a-running-group',
+      'docs/guide/swapping-parts.md',
   );
 }
 

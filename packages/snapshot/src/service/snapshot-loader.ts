@@ -45,9 +45,10 @@ export type LoadResult =
   | { readonly kind: 'awaiting-snapshot' };
 
 const missingLogAdvice =
-  "check the log's path, and that its volume is mounted. If the log is lost, keep the " +
-  'snapshots. Start with a new data directory if a majority of the voters runs without this ' +
-  'replica, and see docs/guide/backup.md if not';
+  "check the log's path, and that its volume is mounted. If the log is lost, or to change the " +
+  'log store, keep the snapshots, and start with an empty snapshot store, as in a new data ' +
+  'directory. That needs a majority of the voters to run without this replica; see ' +
+  'docs/guide/swapping-parts.md, or docs/guide/backup.md if there is no such majority';
 
 export class SnapshotLoader {
   readonly #context: SnapshotLoaderContext;

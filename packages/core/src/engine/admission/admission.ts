@@ -32,6 +32,7 @@ import type { AddressChooser } from './address-chooser.ts';
 import { isAllowed } from './message-access.ts';
 import type { PeerTable } from './peer-table.ts';
 import type { SentRefusals } from './refusals.ts';
+import { renewalAlarm } from './renewal-alarm.ts';
 
 interface AdmissionDeps extends Omit<EngineContext, 'self'> {
   readonly self: PeerIdentity;
@@ -82,6 +83,7 @@ export class Admission {
     this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots();
     this.#claim = this.#deletedGroup = undefined;
     this.#reclassify();
+    this.#updateRenewalAlarm();
   }
 
   /** Sets the non-members that have access because they are joining or leaving the group. */
@@ -252,6 +254,14 @@ export class Admission {
       this.#tracker.onReconfigurationComplete(membership.number);
     this.#reclassify();
     this.flush();
+    this.#updateRenewalAlarm();
+  }
+
+  /** The tracker owns this alarm, because the others are updated only at intervals. */
+  #updateRenewalAlarm(): void {
+    const { alarms, installed, self } = this.#deps;
+    const needsRenewal = this.#tracker.needsRenewal(self);
+    alarms.set(this.#tracker, needsRenewal ? [renewalAlarm(self, installed)] : []);
   }
 
   /** `flush` must be called afterwards. */

@@ -11,7 +11,7 @@ import { guestClasses, type MembershipTracker } from '../membership-tracker.ts';
 import { ReceivedRefusals } from './refusals.ts';
 
 export class PeerTable {
-  readonly #self: ReplicaId;
+  readonly #self: PeerIdentity;
   readonly #tracker: MembershipTracker;
   readonly connections = new Map<
     ReplicaId,
@@ -23,10 +23,10 @@ export class PeerTable {
   /** This replica's end of the connections. Undefined until the engine has started. */
   endpoint: Endpoint | undefined;
 
-  constructor(self: ReplicaId, tracker: MembershipTracker) {
+  constructor(self: PeerIdentity, tracker: MembershipTracker) {
     this.#self = self;
     this.#tracker = tracker;
-    this.receivedRefusals = new ReceivedRefusals(self);
+    this.receivedRefusals = new ReceivedRefusals(self.id);
   }
 
   /**
@@ -61,6 +61,13 @@ export class PeerTable {
     return this.connections.get(id)?.peer.store;
   }
 
+  /** True if the member is this replica or is connected, and the group does not list its log. */
+  needsRenewal(id: ReplicaId): boolean {
+    const peer = id === this.#self.id ? this.#self : this.connections.get(id)?.peer;
+    if (peer === undefined || this.refusalReceivedFrom(id) !== undefined) return false;
+    return this.#tracker.needsRenewal(peer);
+  }
+
   /** Every connected peer, including guests. */
   get all(): readonly PeerIdentity[] {
     return [...this.connections.values()].map(({ peer }) => peer);
@@ -82,7 +89,7 @@ export class PeerTable {
     const store = this.storeOf(id);
     const isMember = 'store' in peer;
     const expected = isMember ? peer.store : store; // A non-member may have any store ID.
-    const isConnected = id === this.#self || (store !== undefined && store === expected);
+    const isConnected = id === this.#self.id || (store !== undefined && store === expected);
     if (isConnected) return { id, addresses, connected: true };
     const lastError =
       store === undefined

@@ -42,7 +42,7 @@ class Fixture {
       timings: { statusIntervalMs: 100 },
       installed: { jsRuntime: 'Node' },
       tracker: this.#tracker,
-      peers: new PeerTable(1, this.#tracker),
+      peers: new PeerTable({ id: 1, store: 'store-1' }, this.#tracker),
       poller: { requestAll() {}, lastReplyOf() {} },
       quiescence: { wake() {} },
       alarms: { set: (_: object, alarms: Alarm[]) => (this.alarms = alarms) },

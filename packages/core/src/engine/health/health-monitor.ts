@@ -34,6 +34,8 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
   'disk-stalled': 'has a disk that does not complete its writes',
 };
 
+const renewalText = 'runs with another log, and does not vote until it is renewed';
+
 interface HealthMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
   readonly responder: StatusResponder;
@@ -289,6 +291,7 @@ export class HealthMonitor implements Component {
       const { connected, lastError } = peers.statusOf(member);
       const found = this.#factsOf(member, sinceMs);
       const { configuration = number } = this.#reportOf(member.id, sinceMs)?.evidence ?? {};
+      if (peers.needsRenewal(member.id)) return { ...found, obstacle: renewalText };
       if (!connected)
         return { ...found, obstacle: `is unreachable${lastError ? `: ${lastError}` : ''}` };
       if (configuration === number) return found;
