@@ -82,8 +82,8 @@ export function Members(props: Props) {
 
 function RowActions(props: Props & { member: MemberOverview }) {
   const { data, onAction, member } = props;
-  const { id, role, isReachable } = member;
-  const canTakeOver = role === 'voter' && isReachable && id !== data.overview.leader;
+  const { id, role, isVoting } = member;
+  const canTakeOver = isVoting && id !== data.overview.leader;
   return (
     <td class="actions">
       <div class="buttons">

@@ -10,6 +10,7 @@ import { withInternalOptions } from '@rsl/core/internal';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { startNode } from '@rsl/node';
+import { keepReleases } from '@rsl/releases';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
 import { tcpEndpoint, tcpListener } from '@rsl/transport-tcp';
@@ -71,7 +72,7 @@ function createNetwork() {
 async function startComposed() {
   const { clients, transport } = createNetwork();
   const changes = configChange();
-  const stateMachine = journal.create();
+  const stateMachine = (await keepReleases(journal, { dataDir, logger })).create();
   const replica = await startReplica({
     ...common,
     group: 'default',

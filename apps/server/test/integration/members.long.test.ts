@@ -101,7 +101,10 @@ test("a replica does not vote with another member's data or a stale copy of its 
 
   rmSync(group.dataDirectory(3), { recursive: true });
   copyData(staleCopy, group.dataDirectory(3));
-  await group.start(3).waitForEvent('non-voter');
+  const restarted = group.start(3);
+  const hasAlarm = () => restarted.lines.some(({ alarm }) => alarm === 'needs-renewal');
+  await restarted.waitForEvent('ready');
+  await expect.poll(hasAlarm).toBe(true);
   const reader = await group.connect(3);
   expect(await reader.call('GET', 'a')).toBe('1');
   // The stale copy does not vote, so stopping replica 2 leaves the group without a quorum.

@@ -25,10 +25,12 @@ export function formatMembersTable(report: MembersReport): string {
     ],
   );
   const blockingIds = report.changeBlockers.map(({ id }) => id);
+  const unrenewedIds = members.filter(({ needsRenewal }) => needsRenewal).map(({ id }) => id);
   const catchingUpIds = report.waitingFor;
   return [
     `configuration ${number}, from slot ${firstSlot}`,
     ...formatTable([headings, ...rows]),
+    ...(unrenewedIds.length === 0 ? [] : [`not voting until renewed: ${unrenewedIds.join(', ')}`]),
     ...(cookie === undefined ? [] : [`cookie: ${JSON.stringify(cookie)}`]),
     ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
     ...(blockingIds.length === 0 ? [] : [`change is waiting for: ${blockingIds.join(', ')}`]),

@@ -37,6 +37,32 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
   expect(process.exitCode).toBe(1);
 });
 
+test('every member shows that a member with an empty log does not vote, until it is renewed', async () => {
+  const [group, ids, options] = [await TestGroup.create(3), [1, 2, 3], { renewsLostStores: false }];
+  const at = (id: number) => ['--address', group.address(id)];
+  await group.startWithAccount(ids, options);
+  await rsl('can-stop', '3', '--wait', '120', ...at(1));
+  await rsl('status', ...at(1)); // Member 1 now has a report of the process that is about to end.
+  await group.wipe(3);
+  await group.start(3, ids, options);
+  for (const id of ids) {
+    expect(await rslJson('can-stop', '2', ...at(id))).toMatchObject({ canStop: false });
+    await expect
+      .poll(() => rsl('status', ...at(id)), longWait)
+      .toMatch(
+        /\n3 +voter +non-voter +no .*member 3: alarm needs-renewal: .*`rsl members renew 3`/s,
+      );
+    expect(await rsl('members', 'list', ...at(id))).toContain('not voting until renewed: 3');
+  }
+
+  await rsl('members', 'renew', '3', ...at(3));
+  expect(await rslJson('can-stop', '2', '--wait', '120', ...at(1))).toMatchObject({
+    canStop: true,
+  });
+  await expect.poll(() => rsl('status', ...at(1)), longWait).toContain('sees it: healthy');
+  expect(await rsl('members', 'list', ...at(1))).not.toContain('renewed');
+});
+
 test('the dashboard outlives the only member that it was given, and then still acts', async () => {
   const group = await TestGroup.create(3);
   await group.startWithAccount([1, 2, 3]);

@@ -153,10 +153,11 @@ export const operations = {
     const state = membersStateOf(node.members.configChange);
     if (state === undefined) return null;
     const { alarms, members: statuses, settings } = replica.status();
-    const members = state.members.map((member) => ({
-      ...member,
-      applicationVersion: statuses.find(({ id }) => id === member.id)?.applicationVersion,
-    }));
+    const members = state.members.map((member) => {
+      const status = statuses.find(({ id }) => id === member.id);
+      const { applicationVersion, needsRenewal = false } = status ?? {};
+      return { ...member, applicationVersion, needsRenewal };
+    });
     const changeBlockers = state.change?.lagging ?? progress.lagging;
     return { ...state, members, changeBlockers, settings, alarms };
   }),

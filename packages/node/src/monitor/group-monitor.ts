@@ -104,7 +104,8 @@ export class GroupMonitor {
     const previous = this.#records;
     this.#records = new Map(listed.map((peer) => [peer.id, { ...previous.get(peer.id), ...peer }]));
     // The last report of a member that has come back with another log may still show a voter.
-    for (const { id, needsRenewal } of members) if (needsRenewal) delete this.#records.get(id)?.report;
+    for (const { id, needsRenewal } of members)
+      if (needsRenewal) delete this.#records.get(id)?.report;
     this.#store(self, this.#report());
     const awaited = new Set(peers.map(({ id }) => id));
     for (const member of members) if (!isReachable(member)) awaited.delete(member.id);

@@ -199,7 +199,8 @@ async function serve(
     options.logger.warn(
       { event: 'no-clients', error: err.message },
       'serving no clients, because their address is in use, probably by the custom transport; ' +
-        'list each member as { tcp, client } with two ports, or pass clients: false',
+        'share the port with tcpEndpoint (see docs/guide/swapping-parts.md), list each member as ' +
+        '{ tcp, client } with two ports, or pass clients: false',
     );
     return undefined;
   }

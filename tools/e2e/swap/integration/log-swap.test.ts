@@ -90,48 +90,48 @@ test.each([
   { log: 'a log that all have left', moved: ids, snapshots: 'its old' },
   { log: 'a log that all have left', moved: ids, snapshots: 'its latest' },
 ])('$log with $snapshots snapshots holds up the next stop until it is renewed', async (row) => {
-    const { moved, snapshots: kept } = row;
-    const group = await createGroup();
-    const old = group.storageOf(1);
-    for (const id of moved) {
-      await group.swap(id);
-      await group.renew(id);
-    }
-    await group.write(3);
-    const { snapshotStore } = kept === 'its old' ? old : group.storageOf(1);
-    await group.swap(1, {
-      disk: moved.length > 0 ? old.disk : undefined,
-      snapshotStore: kept === 'no' ? undefined : snapshotStore,
+  const { moved, snapshots: kept } = row;
+  const group = await createGroup();
+  const old = group.storageOf(1);
+  for (const id of moved) {
+    await group.swap(id);
+    await group.renew(id);
+  }
+  await group.write(3);
+  const { snapshotStore } = kept === 'its old' ? old : group.storageOf(1);
+  await group.swap(1, {
+    disk: moved.length > 0 ? old.disk : undefined,
+    snapshotStore: kept === 'no' ? undefined : snapshotStore,
+  });
+  const firstVerdicts = group.expectNoneCanStopBut(1);
+  // No status may show a voter at work, whether it is about this process or the previous one.
+  let failuresTolerated = 0;
+  await until('the alarm', () => {
+    for (const id of ids) failuresTolerated += group.replica(id).status().health.failuresTolerated;
+    return group.alarmOf(1) !== undefined;
+  });
+  expect(failuresTolerated).toBe(0);
+  await firstVerdicts;
+  await group.write(3);
+  await group.expectNoneCanStopBut(1);
+  await until('a non-voter', () => group.replica(1).status().state === 'non-voter');
+  for (const id of ids) {
+    const { members } = group.replica(id).status();
+    expect(members.map(({ needsRenewal }) => needsRenewal)).toEqual([true, false, false]);
+    expect((await group.replica(id).checkHealth()).members[0]).toMatchObject({
+      isVoting: false,
+      problem: 'runs with another log, and does not vote until it is renewed',
+      alarms: ['needs-renewal'],
     });
-    const firstVerdicts = group.expectNoneCanStopBut(1);
-    // No status may show a voter at work, whether it is about this process or the previous one.
-    let failuresTolerated = 0;
-    await until('the alarm', () => {
-      for (const id of ids) failuresTolerated += group.replica(id).status().health.failuresTolerated;
-      return group.alarmOf(1) !== undefined;
-    });
-    expect(failuresTolerated).toBe(0);
-    await firstVerdicts;
-    await group.write(3);
-    await group.expectNoneCanStopBut(1);
-    await until('a non-voter', () => group.replica(1).status().state === 'non-voter');
-    for (const id of ids) {
-      const { members } = group.replica(id).status();
-      expect(members.map(({ needsRenewal }) => needsRenewal)).toEqual([true, false, false]);
-      expect((await group.replica(id).checkHealth()).members[0]).toMatchObject({
-        isVoting: false,
-        problem: 'runs with another log, and does not vote until it is renewed',
-        alarms: ['needs-renewal'],
-      });
-    }
+  }
 
-    expect(group.alarmOf(1)).toContain('change({ renew: [1] })');
-    await group.renew(1);
-    while (!(await group.replica(3).canStop(2)).canStop);
-    expect(group.alarmOf(1)).toBeUndefined();
-    await group.stop(2);
-    await group.write(3);
-    await group.waitForConvergence([1, 3]);
+  expect(group.alarmOf(1)).toContain('change({ renew: [1] })');
+  await group.renew(1);
+  while (!(await group.replica(3).canStop(2)).canStop);
+  expect(group.alarmOf(1)).toBeUndefined();
+  await group.stop(2);
+  await group.write(3);
+  await group.waitForConvergence([1, 3]);
 });
 
 test('an empty log beside kept snapshots is refused, with advice that works', async () => {

@@ -1,4 +1,4 @@
-/** Follows "Move a running group" in docs/guide/nvm.md, and makes the mistakes that it lists. */
+/** Changes the log store as in docs/guide/swapping-parts.md, and makes the mistakes listed there. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { bank } from '@rsl/fixtures/node/bank.ts';
@@ -86,7 +86,7 @@ test('a node refuses a changed log option with its old data directory', async ()
   });
   await group.stop(1);
   await expect(group.start(1, ids, { ...common, log })).rejects.toMatchObject(
-    refusal('docs/guide/nvm.md#move-a-running-group'),
+    refusal('docs/guide/swapping-parts.md'),
   );
   expect(existsSync(String(log.location))).toBe(false);
 
@@ -102,7 +102,7 @@ test('a group that lost its quorum to two moves at once resumes with an old log'
   await group.startWithAccount(ids, common);
   await group.stop(1, 2);
   for (const id of [1, 2]) await group.start(id, ids, { ...common, ...onNvm(group, id) });
-  const advice = () => group.warnings.find((text) => text.startsWith('2: this member cannot vote'));
+  const advice = () => group.warnings.find((text) => text.startsWith('2: member 2 does not vote'));
   await expect.poll(advice, eventually).toContain('restart this member with the original data');
   expect((await group.node(3).replica.canStop()).canStop).toBe(false);
 
