@@ -23,6 +23,7 @@ const state: MembersReport = {
       silentMs: 0,
       lagSlots: 0,
       applicationVersion: 2,
+      needsRenewal: false,
     },
     {
       id: 12,
@@ -33,6 +34,7 @@ const state: MembersReport = {
       silentMs: undefined,
       lagSlots: 90,
       applicationVersion: undefined,
+      needsRenewal: false,
     },
   ],
   cookie: 'east',
