@@ -16,7 +16,7 @@ import { rdma } from '@rsl/transport-rdma';
 import { tcpEndpoint, tcpListener } from '@rsl/transport-tcp';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { journal } from '../combinations/journal.ts';
-import { emulatedTimings } from '../vm/emulated-timings.ts';
+import { emulatedLinks, emulatedTimings } from '../vm/emulated-timings.ts';
 
 /** The parts that a swap replaces. */
 export interface Parts {
@@ -42,9 +42,9 @@ const isEmulated = pmemFolder !== undefined;
 const dataDir = join(folder, `${id} ${options.log}`);
 const peers = Object.entries(members).map(([key, addresses]) => ({ id: Number(key), addresses }));
 const patiently = { timeoutMs: hangTimeoutMs };
-/** The log is truncated often, so that a new log needs a snapshot. */
-const schedule = { everySlots: 20, retainSlots: 10 };
-const patience = isEmulated ? { deadAfterMs: 60_000, handshakeTimeoutMs: 60_000 } : {};
+/** The log is truncated as early as possible, so that a new log needs a snapshot from a peer. */
+const schedule = { everySlots: 100, retainSlots: 0 };
+const patience = isEmulated ? emulatedLinks : {};
 const logger = silentLogger;
 const common = {
   logger,
@@ -60,18 +60,21 @@ function createLog() {
 
 function createNetwork() {
   const { rdma: rdmaAddress = '', tcp: listen = '' } = members[id] ?? {};
-  const endpoint = tcpEndpoint({ listen, ...patience });
+  const endpoint = tcpEndpoint({ listen, ...patience, clients: patience });
   if (options.transport === 'TCP') return endpoint;
   const votes = rdma(
     withInternalOptions({ listen: rdmaAddress, sharedKey: 'known to all members', ...patience }),
   );
-  if (options.transport === 'RDMA') return { transport: votes, clients: tcpListener(listen) };
+  if (options.transport === 'RDMA')
+    return { transport: votes, clients: tcpListener(listen, patience) };
   return { transport: lanes({ votes, bulk: endpoint.transport }), clients: endpoint.clients };
 }
 
 async function startComposed() {
   const { clients, transport } = createNetwork();
   const changes = configChange();
+  const store = fileSnapshots(join(dataDir, 'snapshots'));
+  const saves = snapshots({ ...schedule, store });
   const stateMachine = (await keepReleases(journal, { dataDir, logger })).create();
   const replica = await startReplica({
     ...common,
@@ -81,12 +84,13 @@ async function startComposed() {
     stateMachine,
     log: createLog(),
     transport,
-    snapshots: snapshots({ ...schedule, store: fileSnapshots(join(dataDir, 'snapshots')) }),
+    snapshots: saves,
     configChange: changes,
   });
   const server = await serveClients(replica, { listen: clients, stateMachine, logger });
   return {
     replica,
+    saveSnapshot: async () => void (await saves.saveNow()),
     entries: () => stateMachine.queries(replica).entries(undefined, patiently),
     renew: (renewed: number) => changes.change({ renew: [renewed] }, patiently),
     storeAddresses: () => changes.change({ move: peers }, patiently),
@@ -104,11 +108,12 @@ async function startWholeNode() {
     log: createLog(),
     snapshots: schedule,
     // A node starts out with its default transport, which also serves its clients.
-    ...(options.transport === 'TCP' ? { transport: patience } : createNetwork()),
+    ...(options.transport === 'TCP' ? { transport: patience, clients: patience } : createNetwork()),
     renewsLostStores: false, // Lets the parent examine the group before each renewal.
   });
   return {
     replica: node.replica,
+    saveSnapshot: async () => void (await node.snapshots.saveNow()),
     entries: () => node.queries.entries(undefined, patiently),
     renew: (renewed: number) => node.members.renew(renewed, patiently),
     storeAddresses: () => node.members.move(members, patiently),

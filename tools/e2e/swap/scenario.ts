@@ -8,6 +8,7 @@ import { connect } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import type { journal } from '../combinations/journal.ts';
+import { emulatedLinks } from '../vm/emulated-timings.ts';
 import type { MemberOptions, Parts } from './member.ts';
 import { MemberProcess } from './member-process.ts';
 
@@ -17,7 +18,7 @@ const ids = [1, 2, 3];
 export const portCount = 2 * ids.length;
 /** The address of the Soft-RoCE device in the virtual machine. */
 const rdmaHost = '10.9.0.1';
-const pollIntervalMs = 200;
+const pollIntervalMs = 500;
 
 interface ScenarioOptions extends Pick<MemberOptions, 'entry' | 'pmemFolder'> {
   readonly firstPort: number;
@@ -54,6 +55,7 @@ class Scenario {
     this.#options = options;
     this.#client = connect<typeof journal>({
       addresses: ids.map((id) => this.#addressesOf(id, 'TCP').client),
+      transport: options.pmemFolder === undefined ? {} : emulatedLinks,
       sessionTtlMs: hangTimeoutMs,
       logger: silentLogger,
     });
@@ -63,6 +65,11 @@ class Scenario {
     await Promise.all(ids.map((id) => this.#start(id, { log: 'first files', transport: 'TCP' })));
     await this.#process(1).call('createGroup');
     this.#writer = this.#write().catch((error: unknown) => void (this.#writeFailure = error));
+    // A replica keeps the slots after the older of its two snapshots.
+    for (let saves = 0; saves < 2; saves++) {
+      await this.#waitForWrite();
+      for (const id of ids) await this.#process(id).call('saveSnapshot');
+    }
     for (const id of ids) await this.#waitFor(id, 'a truncated log', (s) => s.firstSlot > 1);
   }
 
@@ -118,17 +125,18 @@ class Scenario {
     await pWaitFor(canStop, waitOptions(`member ${id} to be stoppable`, pollIntervalMs));
     await process.call('close');
     await process.kill();
-    // The write that is in flight may have been decided before the stop.
-    const count = this.#acknowledged.length + 2;
-    await pWaitFor(
-      () => {
-        assert.ifError(this.#writeFailure);
-        return this.#acknowledged.length >= count;
-      },
-      waitOptions(`a write without member ${id}`),
-    );
+    await this.#waitForWrite();
     await this.#start(id, { ...parts, ...changed });
-    console.log(`${this.#options.entry}: member ${id} runs with ${Object.values(changed)}`);
+  }
+
+  /** Waits for a write that begins after this call, and so not for the one in flight. */
+  async #waitForWrite(): Promise<void> {
+    const count = this.#acknowledged.length + 2;
+    const hasWritten = (): boolean => {
+      assert.ifError(this.#writeFailure);
+      return this.#acknowledged.length >= count;
+    };
+    await pWaitFor(hasWritten, waitOptions(`write ${count}`, pollIntervalMs));
   }
 
   async #checkNextMustStay(swapped: number): Promise<void> {
@@ -144,6 +152,8 @@ class Scenario {
     const process = new MemberProcess(options);
     this.#members.set(id, { parts, process });
     await process.started;
+    const runs = `member ${id} runs with ${parts.log} and ${parts.transport}`;
+    console.log(`${options.entry}: ${runs}, after ${this.#acknowledged.length} writes`);
   }
 
   #addressesOf(id: number, transport: Parts['transport']) {

@@ -12,3 +12,6 @@ export const emulatedTimings = withInternalOptions({
   leaderStallMs: 30_000,
   learnStallMs: 60_000,
 });
+
+/** Options for connections, whose peers may pause for long, as while another process starts. */
+export const emulatedLinks = { deadAfterMs: 60_000, handshakeTimeoutMs: 60_000 };
