@@ -132,8 +132,8 @@ const requests = {
 };
 
 // A request that fails ends this process, and thereby the suite.
-process.on('message', async ([name, argument]: [keyof Requests, number]) => {
-  process.send?.({ result: await requests[name](argument) });
+process.on('message', ([name, argument]: [keyof Requests, number]) => {
+  void requests[name](argument).then((result: unknown) => process.send?.({ result }));
 });
 process.once('disconnect', () => process.exit());
 process.send?.({});

@@ -37,7 +37,7 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
   expect(process.exitCode).toBe(1);
 });
 
-test('every member shows that a member with an empty log does not vote, until it is renewed', async () => {
+test('all members show that one with an empty log does not vote until it is renewed', async () => {
   const [group, ids, options] = [await TestGroup.create(3), [1, 2, 3], { renewsLostStores: false }];
   const at = (id: number) => ['--address', group.address(id)];
   await group.startWithAccount(ids, options);

@@ -1,4 +1,4 @@
-/** Changes the log store as in docs/guide/swapping-parts.md, and makes the mistakes listed there. */
+/** Changes the log store as in docs/guide/swapping-parts.md, and makes its listed mistakes. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { bank } from '@rsl/fixtures/node/bank.ts';
