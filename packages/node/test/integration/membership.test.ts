@@ -125,7 +125,7 @@ test('without automatic renewal, a wiped node says what to do, and can do it its
   await group.startWithAccount(three, { renewsLostStores: false });
   await group.wipe(3);
   const node = await group.start(3, three, { renewsLostStores: false });
-  await expect.poll(() => group.warnings.join()).toMatch(/3: this member .* node\.members\.renew/);
+  await expect.poll(() => group.warnings.join()).toMatch(/3: member 3 .* members\.renew/);
   expect(await group.balanceOn(3)).toBe(5n);
   expect(node.status().state).toBe('non-voter');
   await node.members.renew(3);
