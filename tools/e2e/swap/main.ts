@@ -31,32 +31,28 @@ const skipReason =
       ensureAddonBuilt(pathOf('../../../packages/transport-rdma'))));
 if (skipReason !== undefined) skipSuite('swap', skipReason);
 
-const passed = await (values['no-vm'] ? runOnHost() : runInVm());
-if (passed < selected.length) process.exitCode = 1;
-printCounts({ passed, failed: selected.length - passed });
+const counts = { passed: 0, failed: 0 };
+for (const entry of selected) counts[await (values['no-vm'] ? runOnHost : runInVm)(entry)] += 1;
+if (counts.failed > 0) process.exitCode = 1;
+printCounts(counts);
 
-/** Returns the number of entries that passed, as `runInVm` does. */
-async function runOnHost(): Promise<number> {
-  let count = 0;
-  for (const entry of selected) {
-    const firstPort = await freePortRange(portCount);
-    if ((await checkSwaps({ entry, firstPort, pmemFolder: undefined })) === 'passed') count += 1;
-  }
-  return count;
+async function runOnHost(entry: (typeof entries)[number]): Promise<'passed' | 'failed'> {
+  return checkSwaps({ entry, firstPort: await freePortRange(portCount), pmemFolder: undefined });
 }
 
-async function runInVm(): Promise<number> {
+/** Each entry has its own machine, because without KVM, two could exceed a machine's timeout. */
+async function runInVm(entry: (typeof entries)[number]): Promise<'passed' | 'failed'> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-swap-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  let count = 0;
+  let result: 'passed' | 'failed' = 'failed';
   await new VirtualMachine({
     script: 'soft-roce.sh',
-    guestArgs: [pathOf('guest.ts'), ...selected],
+    guestArgs: [pathOf('guest.ts'), entry],
     environment: { VM_PMEM: join(folder, 'nvdimm.img'), VM_MODULES: 'ext4' },
     onLine(line) {
       console.log(line);
-      if (line.startsWith('passed ')) count += 1;
+      if (line.startsWith('passed ')) result = 'passed';
     },
   }).exitCode;
-  return count;
+  return result;
 }
