@@ -16,8 +16,20 @@ type Contexts =
 
 /** A stored copy of a release notes which of these it may use. The type keeps the list complete. */
 export const contextMembers: readonly string[] = Object.keys({
-  ...{ now: 0, timeMs: 0, random: 0, slot: 0, offset: 0, session: 0, requestSnapshot: 0 },
-  ...{ effects: 0, timers: 0, after: 0, at: 0, cancel: 0, pendingWork: 0, rewrite: 0 },
+  now: 0,
+  timeMs: 0,
+  random: 0,
+  slot: 0,
+  offset: 0,
+  session: 0,
+  requestSnapshot: 0,
+  effects: 0,
+  timers: 0,
+  after: 0,
+  at: 0,
+  cancel: 0,
+  pendingWork: 0,
+  rewrite: 0,
 } satisfies Record<Member<Contexts>, 0>);
 
 /** While handlers run, the global `Date` is a proxy, which is slow to construct. */

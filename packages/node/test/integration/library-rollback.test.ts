@@ -38,11 +38,9 @@ test('a copy takes only those helpers from the library that its first version ha
   const helpers = copy.needs.flatMap((need) => need.split('the helper ').slice(1));
   // An earlier version refuses a copy that needs another helper, so it cannot be rolled back to.
   // Put a new check into inserted-checks.ts instead, which is part of each copy.
-  expect([
-    ...['__rslMeta', '__rslModuleMeta', '__rslProcess', '__rslOwnProcess', '__rslFromAsync'],
-    ...['__commonJS', '__esm'],
-    ...['pollTimeLimit', 'refuseIfInCall', 'builtInPrototypes', 'builtInNames'],
-  ]).toEqual(expect.arrayContaining(helpers));
+  const firstHelpers = `__rslMeta __rslModuleMeta __rslProcess __rslOwnProcess __rslFromAsync
+    __commonJS __esm pollTimeLimit refuseIfInCall builtInPrototypes builtInNames`;
+  expect(firstHelpers.split(/\s+/)).toEqual(expect.arrayContaining(helpers));
   const called = [...new Set(copy.code.match(/\b__rsl\w+/g))];
   expect(called).toEqual(expect.arrayContaining(['__rslPoll', '__rslAssign', '__rslFromAsync']));
   expect(called.filter((name) => !helpers.includes(name) && !copy.checks.includes(name))).toEqual(
