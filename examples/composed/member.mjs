@@ -33,7 +33,7 @@ assert.ok(listen && flags.log in logs && flags.transport in transports, `usage: 
 
 mkdirSync(dataDir, { recursive: true });
 const stateMachine = (await keepReleases(counter, { dataDir })).create();
-const changes = configChange();
+const changes = configChange({ renewsLostStores: true });
 const replica = await startReplica({
   group: 'counter',
   self,

@@ -8,6 +8,6 @@ export default defineConfig(
       internal: 'src/internal.ts',
       'watchdog-thread': 'src/watchdog/watchdog-thread.ts',
     },
-    assets: ['src/copies/inserted-checks.ts'],
+    assets: { 'inserted-checks.txt': 'src/copies/inserted-checks.ts' },
   }),
 );

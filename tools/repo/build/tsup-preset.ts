@@ -21,8 +21,8 @@ export type PackageBuildOptions = {
   readonly entry: Readonly<Record<string, string>>;
   /** Dependencies to bundle. Their licences are copied to dist/licenses. */
   readonly bundle?: readonly string[];
-  /** Source files that the package reads at run time. They are copied next to the entry points. */
-  readonly assets?: readonly string[];
+  /** Maps the name of each file that is copied next to the entry points to its source file. */
+  readonly assets?: Readonly<Record<string, string>>;
   readonly esbuildPlugins?: Options['esbuildPlugins'];
 };
 
@@ -122,8 +122,8 @@ function configureJavaScript(
       options.legalComments = 'inline';
     },
     async onSuccess() {
-      for (const file of buildOptions.assets ?? [])
-        copyFileSync(file, join('dist', name, basename(file)));
+      for (const [target, file] of Object.entries(buildOptions.assets ?? {}))
+        copyFileSync(file, join('dist', name, target));
       for (const dependency of bundle) {
         mkdirSync('dist/licenses', { recursive: true });
         const directory = `node_modules/${dependency}`;

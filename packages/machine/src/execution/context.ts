@@ -14,7 +14,10 @@ type Contexts =
   | HookContext['timers']
   | MigrationContext['pendingWork'];
 
-/** A stored copy of a release notes which of these it may use. The type keeps the list complete. */
+/**
+ * The type keeps this list complete. An earlier version refuses each stored copy in whose code the
+ * name of a new member occurs, so give a new member a name that other code is unlikely to use.
+ */
 export const contextMembers: readonly string[] = Object.keys({
   now: 0,
   timeMs: 0,

@@ -43,7 +43,7 @@ function checkCanBeDeployed(
   const because = `on a real network (${address})`;
   if (moduleOf(machine) === undefined) {
     const problem = `needs a module ${because}, or its code could never change`;
-    const advice = 'add `module: import.meta.url` to defineMachine';
+    const advice = 'add `module: import.meta.url` to defineMachine, and pass its result unchanged';
     throw new InvalidOptionError('machine', `${problem}; ${advice}`);
   }
   if (dataDir === undefined) throw dataDirError(because);

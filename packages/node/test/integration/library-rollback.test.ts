@@ -73,6 +73,23 @@ test.each(['the helper __rslLater', "a context's later", "@rsl/node's later"])(
   },
 );
 
+test('refuses its own release, if a later version has found that it needs more', async () => {
+  const app = new TestApp();
+  await storeCopy(app, ({ needs }) => ({ needs: [...needs, "a context's later"] }));
+  await expect(app.start(first)).rejects.toMatchObject({ code: 'RSL_INCOMPATIBLE' });
+});
+
+test('a copy needs the exports that it imports, and not those whose names it has', async () => {
+  const needsOf = async (head: string) => {
+    const source = machineSource('[argument?.connect, typeof own]', head);
+    return (await storeCopy(new TestApp(), () => ({}), source)).needs;
+  };
+  const need = "@rsl/node's connect";
+  expect(await needsOf('')).not.toContain(need);
+  expect(await needsOf("import { connect as own } from '@rsl/node';")).toContain(need);
+  expect(await needsOf("import * as own from '@rsl/node';")).toContain(need);
+});
+
 test.each([
   { name: 'its own release', source: first, storedUnder: nodeMajor + 2, count: 1 },
   { name: 'an earlier release', source: second, storedUnder: nodeMajor + 2, count: 1 },

@@ -1,23 +1,40 @@
 /**
  * Lets an earlier version of RSL recognize a copy (see copy.ts) that it cannot run. A copy lists
- * each name that the library offered when the copy was made, and that occurs in its code.
+ * each name that the library offered when the copy was made, and that its code may use.
  */
 import { checkSupport, contextMembers } from '@rsl/machine/internal';
 import { type Copy, variables } from './copy.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import type { Imports } from './imports.ts';
 
-/** Each name ends with the word by which code uses it. */
-function listOffered(imports: Imports): string[] {
-  const scope = [...Object.values(variables), ...Object.keys(createFileLoaders(() => {}))];
-  return [
-    ...[...scope, ...Object.keys(checkSupport)].map((name) => `the helper ${name}`),
-    ...contextMembers.map((name) => `a context's ${name}`),
-    ...[...imports].flatMap(([request, getExports]) =>
-      request.startsWith('@rsl/') ? keysOf(getExports).map((key) => `${request}'s ${key}`) : [],
-    ),
-  ];
+type Texts = Pick<Copy, 'checks' | 'code'>;
+
+const hasWord = (text: string, word: string): boolean => new RegExp(`\\b${word}\\b`).test(text);
+
+/** Maps each name that the library offers to a test of whether a copy may use it. */
+function listOffered(imports: Imports): Map<string, (copy: Texts) => boolean> {
+  const offered = new Map<string, (copy: Texts) => boolean>();
+  for (const name of [...Object.values(variables), ...Object.keys(createFileLoaders(() => {}))])
+    offered.set(`the helper ${name}`, ({ code }) => hasWord(code, name));
+  for (const name of Object.keys(checkSupport))
+    offered.set(`the helper ${name}`, ({ checks }) => hasWord(checks, name));
+  for (const name of contextMembers)
+    offered.set(`a context's ${name}`, ({ code }) => hasWord(code, name));
+  for (const [request, getExports] of imports) {
+    let prefix: string | undefined;
+    for (const name of request.startsWith('@rsl/') ? keysOf(getExports) : [])
+      offered.set(`${request}'s ${name}`, ({ code }) =>
+        hasWord(code, (prefix ??= prefixOfExports(request, code)) + name),
+      );
+  }
+  return offered;
 }
+
+/** esbuild turns a named import into a property of `import_…`. Other code may use any export. */
+const prefixOfExports = (request: string, code: string): string =>
+  new RegExp(`require\\("${request}"\\)(?<!import_\\w+=require\\("${request}"\\))`).test(code)
+    ? ''
+    : 'import_\\w+\\.';
 
 function keysOf(getExports: () => unknown): string[] {
   try {
@@ -27,14 +44,10 @@ function keysOf(getExports: () => unknown): string[] {
   }
 }
 
-export function listNeeds({ checks, code }: Pick<Copy, 'checks' | 'code'>, imports: Imports) {
-  return listOffered(imports).filter((name) => {
-    const word = new RegExp(`\\b${name.split(' ').at(-1)}\\b`);
-    return word.test(checks) || word.test(code);
-  });
-}
+export const listNeeds = (copy: Texts, imports: Imports): string[] =>
+  [...listOffered(imports)].flatMap(([name, mayUse]) => (mayUse(copy) ? name : []));
 
 export function findUnmetNeeds(needs: Copy['needs'], imports: Imports): string[] {
-  const offered = new Set(listOffered(imports));
+  const offered = listOffered(imports);
   return needs.filter((name) => !offered.has(name));
 }

@@ -21,8 +21,8 @@ export interface MadeCopy {
   readonly graph: ImportGraph;
 }
 
-/** Bundlers would follow a literal name in `new URL`. */
-const checksFile = './inserted-checks.ts';
+/** A build has it as a text file, because tools that shrink images delete `.ts` files. */
+const checksFile = `./inserted-checks.${import.meta.url.endsWith('.ts') ? 'ts' : 'txt'}`;
 
 let lastCopy: Promise<unknown> = Promise.resolve();
 

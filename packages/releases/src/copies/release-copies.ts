@@ -109,7 +109,7 @@ async function copiesAround(
   for (const [id, summary] of files?.list(logger) ?? []) {
     // The own release knows best where a package is installed now.
     const imports = await importAll({ ...summary.requests, ...own.requests }, file);
-    const unmet = id === own.id ? [] : findUnmetNeeds(summary.needs, imports);
+    const unmet = findUnmetNeeds(summary.needs, imports);
     if (unmet.length > 0) unmetNeeds.set(id, unmet);
     else stored.set(id, imports);
     if (summary.nodeMajor > nodeMajor) newerNodes.set(id, summary.nodeMajor);
@@ -156,10 +156,9 @@ async function copiesAround(
 function unmetNeedsError(id: string, needs: readonly string[]): RslError {
   return new RslError(
     'RSL_INCOMPATIBLE',
-    `this member still needs the release ${id}, which uses ${needs.join(' and ')}, but the ` +
-      'installed version of RSL lacks that; start the member with the later version again. To ' +
-      'roll RSL back, first deploy the earlier code with the later version, and run `rsl ' +
-      'snapshot save` on each member',
+    `this member needs the release ${id}, which uses ${needs.join(' and ')}, but the installed ` +
+      'packages of RSL lack that; start the member with its previous packages again. To roll ' +
+      'RSL back, first deploy code that does not use that, and save a snapshot on each member',
   );
 }
 
