@@ -88,10 +88,10 @@ export class TimeLimit {
   }
 
   /**
-   * Makes the first of some resent calls, and those that then start within `sharedMs`. Returns a
-   * function for each that it has made, which returns its result or throws its error. A timeout
-   * skips `finally` blocks, so a call must leave nothing half done that `runAndRecover` does not
-   * repair.
+   * Makes the first of some resent calls, and those that then start within `sharedMs`, until one
+   * fails. Returns a function for each that it has made, which returns its result or throws its
+   * error. A timeout skips `finally` blocks, so a call must leave nothing half done that
+   * `runAndRecover` does not repair.
    */
   runResent<T>(callAt: (index: number) => (() => T) | undefined): (() => T)[] {
     const { limitMs, onExceeded, watchdog } = this.#options;
@@ -99,7 +99,13 @@ export class TimeLimit {
     const runSome = (): void => {
       const endMs = performance.now() + sharedMs;
       for (let call; (call = callAt(outcomes.length)) !== undefined; ) {
-        outcomes.push(outcomeOf(call));
+        try {
+          const result = call();
+          outcomes.push(() => result);
+        } catch (error) {
+          // The next call may have to evaluate the copy again, which must not be interrupted.
+          return void outcomes.push(throwing(error));
+        }
         if (performance.now() >= endMs) return;
       }
     };
@@ -124,15 +130,6 @@ export class TimeLimit {
     }
     for (const error of errors) onExceeded(error);
     return outcomes;
-  }
-}
-
-function outcomeOf<T>(call: () => T): () => T {
-  try {
-    const result = call();
-    return () => result;
-  } catch (error) {
-    return throwing(error);
   }
 }
 

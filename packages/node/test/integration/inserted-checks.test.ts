@@ -264,3 +264,19 @@ test.each([
   await commands.run(new Set([1]));
   expect(await commands.run()).toBe(result);
 });
+
+test('a copy is not evaluated again under the timeout of resent queries', async () => {
+  const head = 'for (let i = 0; i < 5e8; i += 1);';
+  const queries = "queries: { read: (_, count) => 'x'.repeat(count).length },";
+  const app = new TestApp();
+  const { machine } = await app.deploy(machineSource('Date.now()', head, queries));
+  const instance = (await withReleases(machine, app.dataDir)).create({ queryTimeoutMs: 50 });
+  const solo = new Solo(instance);
+  // The first query exceeds a limit of the runtime, after which the copy must be evaluated again.
+  const calls = [2 ** 40, 1].map((args) => ({
+    query: instance.codec.encodeQuery?.({ name: 'read', args }) as Uint8Array,
+  }));
+  const outcomes = instance.runResent((i) => calls[i]);
+  expect(await solo.commands.run()).toBe(solo.timeMs);
+  expect(outcomes).toHaveLength(1);
+});
