@@ -1314,12 +1314,18 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@rsl/log-file':
+        specifier: workspace:*
+        version: link:../../packages/log-file
       '@rsl/machine':
         specifier: workspace:*
         version: link:../../packages/machine
       '@rsl/node':
         specifier: workspace:*
         version: link:../../packages/node
+      '@rsl/releases':
+        specifier: workspace:*
+        version: link:../../packages/releases
       '@rsl/server':
         specifier: workspace:*
         version: link:../../apps/server

@@ -1,5 +1,5 @@
 /** Finds the versions of the RSL packages that this process has loaded. */
-import { readFileSync } from 'node:fs';
+import fs from 'node:fs';
 import { createRequire } from 'node:module';
 
 interface Manifest {
@@ -24,7 +24,7 @@ export function readPackageVersions(moduleUrl: string): Readonly<Record<string, 
 
 function tryReadManifest(locate: () => string | URL): Manifest | undefined {
   try {
-    return JSON.parse(readFileSync(locate(), 'utf8')) as Manifest;
+    return JSON.parse(fs.readFileSync(locate(), 'utf8')) as Manifest;
   } catch {
     return undefined;
   }

@@ -53,7 +53,7 @@ function createApp() {
   const app = new TestApp();
   fs.rmSync(join(app.folder, 'node_modules/@rsl/node'));
   for (const name of ['core', 'log-file', 'machine', 'releases', 'testing'])
-    app.link(`node_modules/@rsl/${name}`, packagePath('@rsl/core', `../${name}`));
+    app.link(`node_modules/@rsl/${name}`, packagePath(`@rsl/${name}`));
   function run(source: string, program: Program = {}) {
     app.write({ 'machine.js': source, 'main.js': mainOf(program) });
     return app.exec('main.js');
