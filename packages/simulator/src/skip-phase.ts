@@ -22,7 +22,7 @@ const deathMixes: readonly (readonly Death[])[] = [
   ['kill', 'power', 'quick', 'overflow'],
 ];
 /** Long enough for members to restart twice, and for connections to recover from a partition. */
-const patienceMs = 8_000;
+const waitMsMax = 8_000;
 /** One for each slot that the operator may have left held, and one to find the group working. */
 const repairRoundsMax = 5;
 
@@ -143,7 +143,7 @@ export class SkipPhase implements SkipObserver {
     if (this.#changesMembers && random.chance(50)) await this.#beginChange();
     const slot = await this.#pickSlot();
     const isAbandoned = random.chance(35);
-    const forMs = isAbandoned ? random.nextInt(random.pick([1, 1_000])) : patienceMs / 2;
+    const forMs = isAbandoned ? random.nextInt(random.pick([1, 1_000])) : waitMsMax / 2;
     const omitted = runningMembers.filter(() => isAbandoned && random.chance(20));
     const { victims } = this.#group.faults.fatalSlots.slots.get(slot) ?? {};
     const finishers = this.#group.checkers.skips.finishersOf(slot);
@@ -213,7 +213,7 @@ export class SkipPhase implements SkipObserver {
     const skips = this.#skips;
     const { slots } = faults.fatalSlots;
     const isOpen = (): boolean => !this.#isFinished(slot) && !skips.isAgreed(slot);
-    const attempt = { slot, without: [], forMs: patienceMs, omitted: [] };
+    const attempt = { slot, without: [], forMs: waitMsMax, omitted: [] };
     if (processes.some((process) => heldSlotsOf(process, 'slot-stuck').includes(slot)))
       this.#count('stuckMembers');
     const isNeeded = slots.has(slot) || [...this.#records.values()].flat().includes(slot);

@@ -44,7 +44,7 @@ const peers = Object.entries(members).map(([key, addresses]) => ({ id: Number(ke
 const patiently = { timeoutMs: hangTimeoutMs };
 /** The log is truncated as early as possible, so that a new log needs a snapshot from a peer. */
 const schedule = { everySlots: 100, retainSlots: 0 };
-const patience = isEmulated ? emulatedLinks : {};
+const timeouts = isEmulated ? emulatedLinks : {};
 const logger = silentLogger;
 const common = {
   logger,
@@ -60,13 +60,13 @@ function createLog() {
 
 function createNetwork() {
   const { rdma: rdmaAddress = '', tcp: listen = '' } = members[id] ?? {};
-  const endpoint = tcpEndpoint({ listen, ...patience, clients: patience });
+  const endpoint = tcpEndpoint({ listen, ...timeouts, clients: timeouts });
   if (options.transport === 'TCP') return endpoint;
   const votes = rdma(
-    withInternalOptions({ listen: rdmaAddress, sharedKey: 'known to all members', ...patience }),
+    withInternalOptions({ listen: rdmaAddress, sharedKey: 'known to all members', ...timeouts }),
   );
   if (options.transport === 'RDMA')
-    return { transport: votes, clients: tcpListener(listen, patience) };
+    return { transport: votes, clients: tcpListener(listen, timeouts) };
   return { transport: lanes({ votes, bulk: endpoint.transport }), clients: endpoint.clients };
 }
 
@@ -108,7 +108,7 @@ async function startWholeNode() {
     log: createLog(),
     snapshots: schedule,
     // A node starts out with its default transport, which also serves its clients.
-    ...(options.transport === 'TCP' ? { transport: patience, clients: patience } : createNetwork()),
+    ...(options.transport === 'TCP' ? { transport: timeouts, clients: timeouts } : createNetwork()),
     renewsLostStores: false, // Lets the parent examine the group before each renewal.
   });
   return {

@@ -13,7 +13,7 @@ import { OverloadedError } from '../errors/errors.ts';
 
 export interface WaitingCall {
   readonly deadlineMs: number;
-  /** Undefined until a check finds the call waiting, and whenever it is queued anew. */
+  /** Undefined until a check finds the call waiting, and whenever it is queued again. */
   wait?: Wait | undefined;
 }
 

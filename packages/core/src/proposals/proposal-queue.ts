@@ -44,7 +44,7 @@ export interface ProposalQueueOptions extends PendingCommandsOptions, SessionRen
   readonly onSize?: (bytes: number, bytesMax: number) => void;
   /** Without this, commands are expected to take no time. */
   readonly costs?: CommandCosts;
-  /** Without this, time stands still. */
+  /** Without this, time never passes. */
   readonly clock?: Pick<Clock, 'nowMs'>;
 }
 

@@ -86,8 +86,8 @@ async function* readEvents({ url }: SeatServer): AsyncGenerator<Seats> {
 function connectClient(servers: readonly SeatServer[], connectTo: 'any' | 'leader') {
   const addresses = servers.map(({ address }) => address);
   const timeouts = { responseTimeoutMsMin: neverMs, responseTimeoutMsMax: neverMs };
-  const patience = withInternalOptions({ timings: timeouts });
-  const client = connect({ machine: theater, addresses, connectTo, ...patience });
+  const internal = withInternalOptions({ timings: timeouts });
+  const client = connect({ machine: theater, addresses, connectTo, ...internal });
   onTestFinished(() => client.close());
   return client;
 }
