@@ -16,6 +16,9 @@ import { watchHubOf } from '../../src/gateway/watches/watch-hub.ts';
 import { shareOf } from '../../src/gateway/budgets/work-share.ts';
 import { evaluations, WatchedGroup } from '../watch-fixture.ts';
 
+// Compiled code is on the heap too, and V8 creates and drops it at times that vary between runs.
+for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-bytecode'])
+  setFlagsFromString(flag);
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
