@@ -170,8 +170,11 @@ export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The defaults of the `timings` option, in milliseconds of a monotonic clock. */
 export const defaultPrimaryTimings = {
-  /** How often a busy replica checks its timers. An idle replica sleeps until its next deadline. */
-  tickMs: 10,
+  /**
+   * How often a busy replica checks its timers. An idle replica sleeps until its next deadline. The
+   * default is at most half of `heartbeatMs`.
+   */
+  tickMs: 25,
   heartbeatMs: 50,
   /**
    * A follower campaigns after a random wait of 1 to 2 election timeouts without leader contact.

@@ -49,15 +49,15 @@ test.each([
 });
 
 test('a slow leader stops proposing until its execution has caught up', async () => {
-  const { leader, fast, slowIds } = await start({ slotsInFlightMax: 8 });
+  const { leader, fast, slowIds } = await start({ slotsInFlightMax: 16 });
   slowIds.add(leader.id);
   let lagMax = 0;
   const stop = clock.everyMs(20, () => {
     lagMax = Math.max(lagMax, fast.executedThrough - leader.executedThrough);
   });
   await proposeAll(fast, commands(100)).finally(stop);
-  expect(lagMax).toBeGreaterThan(8);
-  expect(lagMax).toBeLessThanOrEqual(2 * 8 + 1);
+  expect(lagMax).toBeGreaterThan(16);
+  expect(lagMax).toBeLessThanOrEqual(2 * 16 + 1);
 });
 
 test('a follower that is far behind counts as voting, but is not chosen to lead', async () => {

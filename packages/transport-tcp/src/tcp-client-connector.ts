@@ -14,7 +14,6 @@ import {
   isLoopback,
   parseAddress,
   createClientConnectionContext,
-  tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { ClientHelloReader, encodeClientHello } from './client-handshake.ts';
@@ -92,7 +91,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
 
   #dial(connection: TcpClientConnection, target: DialTarget, events: DialEvents): void {
     const { context, limits } = this;
-    this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
+    this.#stopTicking ??= this.#clock.everyMs(context.time.tickMs, () => this.#tick());
     this.#dialing.set(connection, events);
     context.counters.increment('dials');
     const protocol = { limits, createReader: () => new ClientHelloReader() };

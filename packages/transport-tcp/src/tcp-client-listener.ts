@@ -17,7 +17,6 @@ import {
   type HostPort,
   createClientConnectionContext,
   PendingHandshakes,
-  tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import {
@@ -95,7 +94,7 @@ export class TcpClientListener
     this.context = createClientConnectionContext(settings, clock, logger);
     this.connectionsMax = settings.connectionsMax;
     this.#handshakes = new PendingHandshakes(this.context, this);
-    this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
+    this.#stopTicking = clock.everyMs(this.context.time.tickMs, () => this.#tick());
   }
 
   /** Opens a listener. Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */

@@ -341,7 +341,7 @@ export class RequestDispatcher<C, R> {
 
   #onChanges(message: WatchChanges): void {
     this.#watches.onChanges(message, this.#connection.groupId);
-    this.#scheduleSend();
+    if (message.changes.length > 0) this.#scheduleSend();
     if (message.isConfirmed) this.#confirmationTimeout.onResponse();
     if (!this.#watches.hasResultsOfEarlierConnection)
       this.#options.onWatchesConfirmed(message.ageMs);

@@ -81,6 +81,11 @@ export class GroupCommit {
     return this.#waiting.length === 0 && this.#callbacks.length === 0 && this.pendingBytes === 0;
   }
 
+  /** True if a message, such as a 2b, waits for an append that has not started. */
+  get hasWaitingMessages(): boolean {
+    return (this.#waiting.at(-1)?.sends.length ?? 0) > 0;
+  }
+
   /** Queues records that are written atomically, and messages to send once they are durable. */
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     let bytes = 0;

@@ -3,6 +3,7 @@ import { HostClock, ProcessClock, SimWorld } from '@rsl/simulator/src/system/wor
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { Leadership } from '../api/api.ts';
+import { sealBatch } from '../codec/batch.ts';
 import { sealValue } from '../codec/checksum.ts';
 import { FrameWriter } from '../codec/frame.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
@@ -340,7 +341,7 @@ test('on low disk space, a leader rejects commands and a follower drops values (
   const propose = (): unknown =>
     application.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
   log.bytesFree = 999;
-  await world.run(world.nowMs + 20);
+  await world.run(world.nowMs + 50);
   expect(protocol.diskFullReports).toEqual([true]);
   await receive(phase2a(1));
   expect(protocol.messages).toHaveLength(1);
@@ -348,17 +349,36 @@ test('on low disk space, a leader rejects commands and a follower drops values (
   expect(propose).toThrowError(expect.objectContaining({ code: 'RSL_STORAGE_FULL' }) as Error);
 
   log.bytesFree = 499;
-  await world.run(world.nowMs + 20);
+  await world.run(world.nowMs + 50);
   await receive(phase2a(2));
   await receive(heartbeat);
   expect(protocol.messages.map(({ kind }) => kind)).toEqual(['2a', 'heartbeat']);
 
   log.bytesFree = 2_000;
-  await world.run(world.nowMs + 20);
+  await world.run(world.nowMs + 50);
   expect(protocol.diskFullReports).toEqual([true, false]);
   expect(propose).not.toThrow();
   await receive(phase2a(3));
   expect(protocol.messages).toHaveLength(3);
+});
+
+test.each([
+  ['its vote is durable', (log: SlowLog) => log.release(), 1],
+  ['the next tick, if the log is stuck', () => {}, defaultTimings.tickMs],
+])('a follower executes the slot that a 2a announces only after %s', async (_, end, waitMs) => {
+  const { engine, log, protocol, receive, world } = await setUp();
+  const vote = { kind: 'vote', slot: 2, vote: { ballot, value } } as const;
+  const reply = { to: 2, message: { kind: '2b', ballot, through: 2, payload: 0n } } as const;
+  protocol.effects = [
+    { kind: 'persist', records: [vote], then: [reply] },
+    { kind: 'execute', slot: 1, value: sealBatch(0, ballot, []) },
+  ];
+  log.isHolding = true;
+  await receive(phase2a(2));
+  expect([log.trace, engine.executedThrough]).toEqual([['append vote'], 0]);
+  end(log);
+  await world.run(world.nowMs + waitMs);
+  expect(engine.executedThrough).toBe(1);
 });
 
 test('reports low disk space to a protocol that starts afterwards (S5)', async () => {

@@ -165,7 +165,7 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   checkParts(options);
   const limits = resolveLimits(options.limits);
   const timings = resolveNumericOptions('timings', options.timings, {
-    defaults: defaultPrimaryTimings,
+    defaults: { ...defaultPrimaryTimings, tickMs: defaultTickMsOf(options.timings?.heartbeatMs) },
     derive: deriveTimings,
   });
   const slow = resolveNumericOptions('slow', options.slow, {
@@ -351,6 +351,10 @@ export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
 }
 
 const diskStallMsMin = 1_000;
+
+/** Heartbeats are sent on ticks, so a short heartbeat interval needs shorter ticks. */
+const defaultTickMsOf = (heartbeatMs = Infinity): number =>
+  Math.min(defaultPrimaryTimings.tickMs, Math.ceil(heartbeatMs / 2));
 
 function checkTimings(timings: Timings): void {
   if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {

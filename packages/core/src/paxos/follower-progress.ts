@@ -53,8 +53,8 @@ export class FollowerProgress implements FollowerView {
   executedThrough: Slot = 0;
   /** The highest slot announced as decided in any message to the follower. */
   announcedThrough: Slot = 0;
-  /** Until this time, the follower wants to be told of each decision immediately. */
-  subscribedUntilMs = -Infinity;
+  /** Defined while the follower is told of each decision at once: until a tick after this time. */
+  subscribedUntilMs: number | undefined;
   isDiskFull = false;
   /** What the follower has reported about its fitness to be the next leader. */
   eligibility = defaultEligibility;

@@ -80,9 +80,10 @@ export class FollowerTracker {
       last2a = this.replicateTo(progress, nowMs, out, last2a);
   }
 
-  /** Retransmits to the followers that have stopped making progress. */
+  /** Ends expired subscriptions, and retransmits to the followers that make no progress. */
   onTick(nowMs: number, out: Outbox): void {
     for (const progress of this.#progress.values()) {
+      if (nowMs >= (progress.subscribedUntilMs ?? 0)) progress.subscribedUntilMs = undefined;
       if (progress.rewindIfTimedOut(nowMs)) this.replicateTo(progress, nowMs, out);
     }
   }

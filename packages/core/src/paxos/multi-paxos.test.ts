@@ -184,33 +184,26 @@ test('a leader campaigns again when learning stalls', () => {
   expect(paxos.view).toMatchObject({ role: 'phase1', ballot: ballot(2, 1) });
 });
 
-test('a leader announces decisions at the end of the turn', () => {
-  const { step, receive } = createLeader();
-  const effects = step({ kind: 'propose', value: batch('x') });
-  for (const own of durableMessagesOf(effects, 1)) receive(1, own);
-  expect(executedOf(receive(2, phase2b(firstBallot, 1)))).toEqual(['x']);
-  expect(filterByKind(sentMessagesOf(step({ kind: 'turn-end' }), 3), 'decided')).toMatchObject([
-    { decidedThrough: 1 },
-  ]);
-});
-
-test('a leader needs the end of a turn only after a decision, a subscription or a tick', () => {
+test('a leader sends `decided` only to a follower whose subscription has not expired', () => {
   const { paxos, step, receive } = createLeader();
-  const endTurn = (): boolean | undefined => {
+  let slot = 0;
+  /** Decides a slot, and returns the followers that get a notice at the end of the turn. */
+  const decide = (nowMs: number): number[] => {
+    const effects = step({ kind: 'propose', value: batch('x') }, nowMs);
+    for (const own of durableMessagesOf(effects, 1)) receive(1, own, nowMs);
+    expect(executedOf(receive(2, phase2b(firstBallot, (slot += 1)), nowMs))).toEqual(['x']);
     const { needsTurnEnd } = paxos.view;
-    step({ kind: 'turn-end' });
-    return needsTurnEnd;
+    const sent = step({ kind: 'turn-end' }, nowMs);
+    expect([needsTurnEnd, paxos.view.needsTurnEnd]).toEqual([sent.length > 0, false]);
+    return [2, 3].filter((to) => filterByKind(sentMessagesOf(sent, to), 'decided').length > 0);
   };
-  endTurn();
-  const effects = step({ kind: 'propose', value: batch('x') });
-  for (const own of durableMessagesOf(effects, 1)) receive(1, own);
-  expect(endTurn()).toBe(false);
-  receive(2, phase2b(firstBallot, 1));
-  expect([endTurn(), endTurn()]).toEqual([true, false]);
-  receive(3, { kind: 'subscribe' });
-  expect([endTurn(), endTurn()]).toEqual([true, false]);
-  step({ kind: 'tick' });
-  expect([endTurn(), endTurn()]).toEqual([true, false]);
+  expect(decide(0)).toEqual([]);
+  receive(3, { kind: 'subscribe' }, 0);
+  for (let ms = 100; ms <= 1_000; ms += 100) {
+    expect(decide(ms)).toEqual([3]);
+    replyToHeartbeats(receive, step({ kind: 'tick' }, ms), ms);
+  }
+  expect(decide(1_000)).toEqual([]);
 });
 
 test('a leader sends one 2a object to all followers, so that it is encoded once', () => {

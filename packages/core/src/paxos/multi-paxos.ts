@@ -125,7 +125,7 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
-      needsTurnEnd: proposer.mayOweNotices,
+      needsTurnEnd: proposer.owesNotices,
       idleDeadlineMs: proposer.isLeading
         ? proposer.nextHeartbeatMs
         : this.#electionHold.firstCheckAtMs,
@@ -231,11 +231,9 @@ export class MultiPaxos implements Protocol {
   }
 
   #onTurnEnd({ awaitsDecisions, isClosing }: Input & { kind: 'turn-end' }, nowMs: number): void {
-    if (isClosing === true) {
-      this.#decidedThroughWriter.write(nowMs, this.#out);
-      if (this.proposer.isLeading) this.proposer.announceDecisionsNow(nowMs, this.#out);
-    }
-    if (this.proposer.isLeading) this.proposer.announceDecisionsIfDue(nowMs, this.#out);
+    if (isClosing === true) this.#decidedThroughWriter.write(nowMs, this.#out);
+    if (this.proposer.isLeading)
+      this.proposer.announceDecisions(isClosing === true ? 'all' : 'subscribers', this.#out);
     else if (awaitsDecisions === true && this.#leader !== undefined)
       this.#decisionSubscription.renewIfDue(this.#leader, nowMs, this.#out);
   }
@@ -256,7 +254,7 @@ export class MultiPaxos implements Protocol {
     if (this.executor.isRefused && this.#role() !== 'follower') this.#stepDown(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
-      this.proposer.announceDecisionsNow(nowMs, this.#out);
+      this.proposer.announceDecisions('all', this.#out);
       this.#follow(undefined);
     }
     this.#emitIfRecovered();

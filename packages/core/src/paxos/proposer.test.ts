@@ -314,18 +314,18 @@ test('a leader sends heartbeats at the configured interval', () => {
   expect(fixture.out.drain()).toEqual([]);
 });
 
-test('announces decisions at the end of a turn if no 2a has carried them', () => {
+test('announces decisions only if no 2a has carried them', () => {
   const fixture = createLeader();
-  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
+  fixture.proposer.announceDecisions('all', fixture.out);
   expect(fixture.out.drain()).toEqual([]);
   fixture.proposer.propose(batch('a'), 0, fixture.out);
   for (const id of [1, 2]) fixture.proposer.on2b(id, create2b(1), 0, fixture.out);
   decideAndDispatch(fixture);
-  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
+  fixture.proposer.announceDecisions('all', fixture.out);
   expect(filterByKind(sentMessagesOf(fixture.out.drain(), 3), 'decided')).toMatchObject([
     { decidedThrough: 1, base: 1 },
   ]);
-  fixture.proposer.announceDecisionsIfDue(0, fixture.out);
+  fixture.proposer.announceDecisions('all', fixture.out);
   expect(fixture.out.drain()).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ import { Candidacy } from './election/candidacy.ts';
 import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
-import { NoticeSchedule } from './learning/decision-notices.ts';
+import { subscriptionMs } from './learning/decision-notices.ts';
 import { SlotQueue } from './learning/slot-queue.ts';
 import { electionTimeoutOf, stallTimeoutOf } from './links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -46,8 +46,6 @@ export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
   readonly #peers: readonly ReplicaId[];
   readonly #followers: FollowerTracker;
-  /** Decides when each follower is told of new decisions. */
-  readonly #notices: NoticeSchedule;
   /** Values proposed in this ballot and not yet decided. */
   readonly #proposed = new SlotQueue<Value>(/* nextSlot */ 0);
   /** The total size of the values in `#proposed`. */
@@ -76,7 +74,6 @@ export class Proposer implements LeaderState {
     this.#peers = peerIdsOf(membership.members, settings.self);
     const others = membership.members.filter(({ id }) => id !== settings.self);
     this.#followers = new FollowerTracker(this, settings, learner, others);
-    this.#notices = new NoticeSchedule(settings.timings.tickMs);
   }
 
   get ballot(): Ballot {
@@ -344,7 +341,6 @@ export class Proposer implements LeaderState {
 
   onTick(nowMs: number, out: Outbox): void {
     if (!this.isLeading) return;
-    this.#notices.flush(this.#options.learner.dispatchedThrough);
     this.#followers.onTick(nowMs, out);
     // If nothing is being decided, let lagging followers vote on new slots before they catch up.
     this.#followers.raiseBasesIfStalled(nowMs);
@@ -450,24 +446,24 @@ export class Proposer implements LeaderState {
   /** Handles a follower's request to be told of decisions at once, for a limited time. */
   onSubscribe(from: ReplicaId, nowMs: number): void {
     const progress = this.#followers.get(from);
-    if (progress !== undefined) this.#notices.onSubscribe(progress, nowMs);
+    if (progress !== undefined) progress.subscribedUntilMs = nowMs + subscriptionMs;
   }
 
-  /** False if `announceDecisionsIfDue` has nothing to do. */
-  get mayOweNotices(): boolean {
-    return this.isLeading && this.#notices.mayBeDue(this.#options.learner.dispatchedThrough);
+  /** True if a subscribed follower has yet to learn of a decision. */
+  get owesNotices(): boolean {
+    const { dispatchedThrough } = this.#options.learner;
+    for (const { announcedThrough, subscribedUntilMs } of this.#followers.byId.values())
+      if (subscribedUntilMs !== undefined && announcedThrough < dispatchedThrough) return true;
+    return false;
   }
 
-  /**
-   * Sends a `decided` message to each follower that is due to learn of new decisions, unless a 2a
-   * or a heartbeat has already announced them.
-   */
-  announceDecisionsIfDue(nowMs: number, out: Outbox): void {
+  /** Sends a `decided` message to the followers that no 2a or heartbeat has told of a decision. */
+  announceDecisions(to: 'all' | 'subscribers', out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
-    this.#notices.onDecided(decidedThrough, nowMs);
     const { ballot, base } = this;
     for (const progress of this.#followers.byId.values()) {
-      if (!this.#notices.isDue(progress, nowMs)) continue;
+      if (to === 'subscribers' && progress.subscribedUntilMs === undefined) continue;
+      if (progress.announcedThrough >= decidedThrough) continue;
       progress.announcedThrough = decidedThrough;
       out.send(progress.id, { kind: 'decided', ballot, base, decidedThrough });
     }
@@ -479,11 +475,6 @@ export class Proposer implements LeaderState {
     const decidedThrough = this.#options.learner.dispatchedThrough;
     return { kind: 'decided', ballot: this.ballot, base: this.base, decidedThrough };
   };
-
-  announceDecisionsNow(nowMs: number, out: Outbox): void {
-    this.#notices.flush(this.#options.learner.dispatchedThrough);
-    this.announceDecisionsIfDue(nowMs, out);
-  }
 
   stepDown(): void {
     this.#candidacy = undefined;

@@ -99,7 +99,7 @@ test('stops the replica and closes the engine when the state machine throws', as
     throw new Error('broken');
   };
   decide(1, batch);
-  await world.run(world.nowMs + 20);
+  await world.run(world.nowMs + 50);
   expect(failures).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
   expect(engine.isStopped).toBe(true);
   expect(requests).toEqual(['state-restored', 'start', 'close']);

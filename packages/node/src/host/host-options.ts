@@ -144,7 +144,7 @@ function defaultTimingsFor(given: NodeOptions['timings']) {
     given?.electionTimeoutMsMin ?? Math.max(2_000, 6 * (given?.heartbeatMs ?? 0));
   const heartbeatMs = given?.heartbeatMs ?? Math.min(100, Math.ceil(electionTimeoutMsMin / 6));
   const quiesceAfterMs = Math.max(2_000, electionTimeoutMsMin);
-  return { tickMs: Math.min(25, heartbeatMs), heartbeatMs, electionTimeoutMsMin, quiesceAfterMs };
+  return { heartbeatMs, electionTimeoutMsMin, quiesceAfterMs };
 }
 
 /** Like spreading `given` over `defaults`, but an undefined value keeps its default. */

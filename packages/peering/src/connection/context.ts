@@ -1,7 +1,7 @@
 /** The state shared by all connections of a transport, listener or connector. */
 import type { Clock, Logger, Random } from '@rsl/core';
 import { realTimers } from '@rsl/core/protocol';
-import { PauseTolerantClock } from './pause-tolerant-clock.ts';
+import { PauseTolerantClock, tickMs } from './pause-tolerant-clock.ts';
 import { Counters } from './counters.ts';
 import { Flusher } from './flusher.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
@@ -45,15 +45,18 @@ export function createConnectionContext<Settings extends LivenessSettings>(
 
 /**
  * Creates a context for client connections. It flushes sooner, in `process.nextTick`, so results do
- * not wait behind replication traffic.
+ * not wait behind replication traffic. It ticks only as often as its timeouts need, because each
+ * tick visits every connection.
  */
-export function createClientConnectionContext<Settings extends LivenessSettings>(
+export function createClientConnectionContext<Settings extends HandshakeContext['settings']>(
   settings: Settings,
   clock: Clock,
   logger: Logger,
 ): ConnectionContext & { readonly settings: Settings } {
   const flusher = new Flusher(clock, (run) => realTimers.nextTick(run));
-  return { ...createConnectionContext(settings, clock, logger), flusher };
+  const shortestMs = Math.min(settings.pingIntervalMs, settings.handshakeTimeoutMs);
+  const time = new PauseTolerantClock(clock, Math.max(tickMs, Math.floor(shortestMs / 5)));
+  return { ...createConnectionContext(settings, clock, logger), flusher, time };
 }
 
 /** Adds the handshake timeout, for code that accepts or dials connections. */

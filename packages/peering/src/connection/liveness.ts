@@ -1,8 +1,9 @@
 /** Detects a dead peer on one connection, using pings and an inactivity timeout. */
 
-/** How long a connection may be silent before it is pinged, and before it is closed. */
 export interface LivenessSettings {
+  /** Each end writes at least this often. An end whose write is overdue by half is pinged. */
   readonly pingIntervalMs: number;
+  /** A connection that is silent for this long is closed. */
   readonly deadAfterMs: number;
 }
 
@@ -49,7 +50,7 @@ export class LivenessMonitor {
     if (nowMs - this.#lastActivityMs >= deadAfterMs)
       return { dead: `silent for ${deadAfterMs} ms` };
     const quietMs = nowMs - Math.max(this.#lastActivityMs, this.#lastPingMs);
-    return quietMs >= this.#settings.pingIntervalMs ? 'ping' : 'alive';
+    return quietMs >= 1.5 * this.#settings.pingIntervalMs ? 'ping' : 'alive';
   }
 
   /** Returns the number for the ping that the caller is about to send. */

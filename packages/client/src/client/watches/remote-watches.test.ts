@@ -35,6 +35,15 @@ async function createFixture(queries: readonly string[], frameBytesMax = Infinit
   return { ...fixture, answer, lose };
 }
 
+test('acknowledges results, but not a mere confirmation', async () => {
+  const { answer, replicas, turn } = await createFixture(['a']);
+  await answer();
+  expect(replicas.last.takeReceived('watch')).toHaveLength(1);
+  replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs: 0, changes: [] });
+  await turn();
+  expect(replicas.last.takeReceived('watch')).toEqual([]);
+});
+
 test.each(['crash', 'hang'])('a watch is resent with a mark after each %s', async (fault) => {
   const { answer, lose, outcomes, replicas } = await createFixture(['x']);
   expect(replicas.last.takeReceived('watch').map(({ isResent }) => isResent)).toEqual([undefined]);

@@ -135,8 +135,9 @@ export class RemoteWatches {
 
   /** `groupId` is that of the replica. Throws RSL_FRAME_INVALID if the message is malformed. */
   onChanges({ changes, slot }: WatchChanges, groupId: string | undefined): void {
+    if (changes.length === 0) return;
     this.#mustAcknowledge = true;
-    if (changes.length > 0) this.seenThrough = Math.max(this.seenThrough, slot);
+    this.seenThrough = Math.max(this.seenThrough, slot);
     for (const { id, isFailure, value } of changes) {
       const failure = isFailure ? decodeFailure(value.bytes) : undefined;
       const subscription = this.#subscriptions.get(id);

@@ -72,12 +72,11 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
 }
 
 test('sends no confirmation that only the new watches of other clients needed', () => {
-  const { acknowledge, confirm, events, flush, request } = createFixture();
+  const { confirm, events, flush, request } = createFixture();
   request([1]);
   const sentCounts = [true, true, false].map((isExtra) => {
     confirm(isExtra);
     flush();
-    acknowledge();
     return events.length;
   });
   expect(sentCounts).toEqual([1, 1, 2]);

@@ -1,7 +1,8 @@
 /**
  * The replica's end of one client's watches. Each `watch` message from the client allows one
  * `changes` message with results in reply. Results that change in the meantime replace each other,
- * so neither a slow client nor a slow network makes them pile up.
+ * so neither a slow client nor a slow network makes them pile up. A mere confirmation, which has no
+ * results, is not answered.
  */
 import { SeededMap } from '@rsl/bytes';
 import { QueryFailedError, type Slot } from '@rsl/core';
@@ -241,7 +242,8 @@ export class ConnectionWatches {
       if (!(error instanceof RangeError)) throw error;
       return this.#onTooLarge(changes, error);
     }
-    this.#maySend = this.#isConfirmed = false;
+    this.#maySend = changes.length === 0;
+    this.#isConfirmed = false;
     this.#currentAtMs = currentAtMs;
     this.#forgetUncopied();
     for (const { id, isFailure, value } of changes) {

@@ -2,6 +2,9 @@
  * Passes decided slots to the state machine, for a limited time in each *turn* (pass of the
  * engine's event loop). The other slots wait, so that heartbeats and votes get through meanwhile.
  * Any number of slots may wait, so a replica keeps voting however far its execution is behind.
+ *
+ * A follower usually learns of a decision from the next 2a. Unless a local caller is waiting, it
+ * sends its vote on that 2a first, and executes afterwards, while the leader executes too.
  */
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
@@ -24,6 +27,8 @@ export class ExecutionQueue implements Component {
   readonly #waiting: WaitingSlots;
   /** When this turn started its first slot. */
   #sliceStartMs: number | undefined;
+  /** The first slot that waits for a vote to be sent, or 0. */
+  #heldFrom: Slot = 0;
 
   constructor(deps: ExecutionQueueDeps) {
     this.#deps = deps;
@@ -54,13 +59,28 @@ export class ExecutionQueue implements Component {
     this.#sliceStartMs = undefined;
   }
 
+  /** A full log completes no write until a snapshot frees space, which may need the held slots. */
+  onTick(): void {
+    this.#heldFrom = 0;
+  }
+
+  readonly #onVoteSent = (): void => {
+    this.#heldFrom = 0;
+    this.#deps.inbox.scheduleTurn();
+  };
+
   onSnapshotInstalled(slot: Slot): void {
     this.#waiting.removeThrough(slot);
   }
 
   /** `stepMs` is the time of the protocol's step that has decided the slot. */
   add(slot: Slot, value: Value, stepMs: number): void {
-    if (this.isIdle && this.#tryStart(slot, stepMs)) this.#deps.application.execute(slot, value);
+    const { application, groupCommit } = this.#deps;
+    if (this.#heldFrom === 0 && groupCommit.hasWaitingMessages && !application.awaitsDecisions) {
+      this.#heldFrom = slot;
+      groupCommit.whenDurable(this.#onVoteSent);
+    }
+    if (this.isIdle && this.#tryStart(slot, stepMs)) application.execute(slot, value);
     else this.#waiting.add(slot, value);
   }
 
@@ -83,6 +103,7 @@ export class ExecutionQueue implements Component {
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
+    if (this.#heldFrom !== 0 && slot >= this.#heldFrom) return false;
     if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
       inbox.scheduleTurn();
       return false;

@@ -177,7 +177,7 @@ export class TransferAttempt {
   #handOver({ id }: FollowerProgress, nowMs: number, out: Outbox): void {
     const { proposer } = this.#context;
     // Announce the latest decisions first, so that the target need not fetch them as leader.
-    proposer.announceDecisionsNow(nowMs, out);
+    proposer.announceDecisions('all', out);
     // Give up the lease for the rest of the ballot, even if this attempt fails. Followers stop
     // honoring the lease once they receive the target's 1a, which may arrive at any later time.
     proposer.reads?.lease.relinquish();

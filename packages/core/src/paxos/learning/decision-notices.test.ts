@@ -1,23 +1,7 @@
-/** Tests when followers subscribe to decisions, and when the leader announces them. */
+/** Tests when followers subscribe to decisions. */
 import { expect, test } from 'vitest';
-import { FollowerProgress } from '../follower-progress.ts';
 import { Outbox } from '../outbox.ts';
-import { DecisionSubscription, NoticeSchedule } from './decision-notices.ts';
-
-const tickMs = 10;
-
-test('under load, only a subscribed follower is due, until its subscription expires', () => {
-  const schedule = new NoticeSchedule(tickMs);
-  const follower = new FollowerProgress(2, /* base */ 1, /* resendMsMin */ 100);
-  for (let slot = 1; slot <= 9; slot++) schedule.onDecided(slot, 0);
-  follower.announcedThrough = 7;
-  expect(schedule.isDue(follower, 0)).toBe(true);
-  follower.announcedThrough = 8;
-  expect([schedule.mayBeDue(9), schedule.isDue(follower, 0)]).toEqual([false, false]);
-  schedule.onSubscribe(follower, 0);
-  expect([schedule.mayBeDue(9), schedule.isDue(follower, 999)]).toEqual([true, true]);
-  expect(schedule.isDue(follower, 1_000)).toBe(false);
-});
+import { DecisionSubscription } from './decision-notices.ts';
 
 test('a follower renews its subscription four times a second, and at once in a new ballot', () => {
   const subscription = new DecisionSubscription();
