@@ -76,7 +76,6 @@ export class LocalSessionRelay implements SessionRelay {
   readonly #api: EncodedApi;
   readonly #machine: RelayMachine;
   readonly #codec: Decoder;
-  readonly #refsByBuffer = new WeakMap<Uint8Array, SessionRef>();
   readonly #host: RelayHost;
   readonly lookUp: SessionRelay['lookUp'];
   readonly load: SessionRelay['load'];
@@ -123,13 +122,12 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
     const options = timeoutMs === undefined ? {} : { timeoutMs: timeoutOf(timeoutMs) };
-    const sessionRef = this.#shareRef({ slot, offset, acknowledged }, commands);
     const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
     const { validateCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const call: RelayedCall = {
-      session: sessionRef,
+      session: { slot, offset, acknowledged },
       firstSequence,
       isExclusive,
       results: guarded,
@@ -144,16 +142,6 @@ export class LocalSessionRelay implements SessionRelay {
     const skipsValidation = (validateCommand ?? decodeCommand) === undefined;
     if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, /* from */ 0, commands);
     else this.#validateAndPropose(call);
-  }
-
-  /** Gives the parts of one client frame the same object, so that they can share a sub-batch. */
-  #shareRef(ref: SessionRef, commands: CommandList): SessionRef {
-    if (!isPacked(commands)) return ref;
-    const known = this.#refsByBuffer.get(commands.bytes);
-    const isSameSession = known?.slot === ref.slot && known.offset === ref.offset;
-    if (isSameSession && known.acknowledged === ref.acknowledged) return known;
-    this.#refsByBuffer.set(commands.bytes, ref);
-    return ref;
   }
 
   /** Like `validate`, but first checks that `checkedRole` allows the command, if it is given. */

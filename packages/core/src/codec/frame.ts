@@ -90,11 +90,9 @@ export class FrameWriter {
     fields.reset();
     if (this.#values.length > 0) this.#values = [];
     this.#valueBytes = 0;
-    this.#group.setId(group);
     fields.u32(magic | (frameVersion << 8) | (channel << 16) | (kind << 24));
     fields.u32(0); // `end` fills in the checksum.
-    fields.u32(this.#group.low);
-    fields.u32(this.#group.high);
+    this.#group.write(group, fields);
     fields.u32(configuration);
     fields.u32(fingerprint);
     fields.u64(0); // `end` fills in the two lengths.
@@ -140,11 +138,10 @@ export function readFrame(bytes: Uint8Array, allocator?: ValueAllocator): Frame 
   if (u32At(bytes, frameLengthOffset) !== bytes.length) throw frameError('frame length mismatch');
   if (headChecksumOf(bytes, headBytes) !== u32At(bytes, checksumOffset))
     throw frameError('frame head is corrupt');
-  lastReadGroup.setWords(u32At(bytes, groupOffset), u32At(bytes, groupOffset + 4));
   return {
     channel: bytes[2] as number,
     kind: bytes[3] as number,
-    group: lastReadGroup.id,
+    group: lastReadGroup.decode(u32At(bytes, groupOffset), u32At(bytes, groupOffset + 4)),
     configuration: u32At(bytes, configurationOffset),
     fingerprint: u32At(bytes, fingerprintOffset),
     fields: new ByteReader(bytes, frameHeaderBytes, headBytes),
@@ -199,28 +196,35 @@ function headChecksumOf(frame: Uint8Array, headBytes: number): number {
 }
 
 /**
- * A group ID and its encoding, as two 32-bit words. The conversion runs only if the ID changes,
- * because consecutive frames usually have the same one.
+ * Converts between a group ID and its encoding, as two 32-bit words. It remembers the last ID other
+ * than `noGroup`, because the frames of one group alternate with those of its clients.
  */
 class CachedGroupId {
-  id: GroupId = noGroup;
-  low = 0;
-  high = 0;
+  #id: GroupId = noGroup;
+  #low = 0;
+  #high = 0;
 
-  setId(id: GroupId): void {
-    if (id === this.id) return;
-    const bytes = Buffer.from(id, 'hex');
-    this.id = id;
-    this.low = u32At(bytes, 0);
-    this.high = u32At(bytes, 4);
+  write(id: GroupId, fields: ByteWriter): void {
+    if (id === noGroup) return fields.u64(0);
+    if (id !== this.#id) this.#set(Buffer.from(id, 'hex'));
+    fields.u32(this.#low);
+    fields.u32(this.#high);
   }
 
-  setWords(low: number, high: number): void {
-    if (low === this.low && high === this.high) return;
+  decode(low: number, high: number): GroupId {
+    if (low === 0 && high === 0) return noGroup;
+    if (low === this.#low && high === this.#high) return this.#id;
     const bytes = Buffer.alloc(8);
     put32(bytes, 0, low);
     put32(bytes, 4, high);
-    this.setId(bytes.toString('hex'));
+    this.#set(bytes);
+    return this.#id;
+  }
+
+  #set(bytes: Buffer): void {
+    this.#id = bytes.toString('hex');
+    this.#low = u32At(bytes, 0);
+    this.#high = u32At(bytes, 4);
   }
 }
 

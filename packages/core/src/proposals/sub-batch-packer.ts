@@ -106,9 +106,12 @@ export class SubBatchPacker {
 
 /** True if `next` may share a slot, and continues the same session (or none) without a gap. */
 function canShareSubBatch({ isUrgent, session, sessionSequenceDelta }: Call, next: Call): boolean {
-  if (session !== next.session || next.placement !== 'shared') return false;
-  if (isUrgent !== next.isUrgent) return false;
-  if (session === undefined || session === controlMarker) return true;
+  if (next.placement !== 'shared' || isUrgent !== next.isUrgent) return false;
+  const other = next.session;
+  if (session === undefined || session === controlMarker) return session === other;
+  if (other === undefined || other === controlMarker) return false;
+  if (session.slot !== other.slot || session.offset !== other.offset) return false;
+  if (session.acknowledged !== other.acknowledged) return false;
   return sessionSequenceDelta === next.sessionSequenceDelta;
 }
 

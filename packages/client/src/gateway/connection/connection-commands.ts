@@ -12,6 +12,8 @@ type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number }
 
 type Session = NonNullable<SubBatch['header']['session']>;
 
+type PartOptions = Required<Pick<RelayOptions, 'isLate' | 'isResent' | 'timeoutMs'>>;
+
 /** The heap that a pending part of a frame takes, and each command in it. */
 const partOverheadBytes = 2_560;
 const commandOverheadBytes = 160;
@@ -50,7 +52,8 @@ export class ConnectionCommands {
     const { clock } = context.share.requests;
     const isLateAt = (nowMs: number): boolean =>
       isLate(Math.max(receivedAtMs, this.#resumedAtMs), deadlineMs, nowMs);
-    const options = { isResent: message.isResent === true, isLate: () => isLateAt(clock.nowMs()) };
+    const isResent = message.isResent === true;
+    const isLateNow = (): boolean => isLateAt(clock.nowMs());
     for (let from = 0; from < count; ) {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
@@ -61,7 +64,7 @@ export class ConnectionCommands {
       const timeoutMs = clampTimeout(Math.ceil(deadlineMs - nowMs));
       from = isLateAt(nowMs)
         ? this.#refusePart(session, from, part)
-        : this.#proposePart(commands, from, part, { ...options, timeoutMs });
+        : this.#proposePart(commands, from, part, { isResent, isLate: isLateNow, timeoutMs });
     }
   }
 
@@ -92,7 +95,7 @@ export class ConnectionCommands {
     commands: SubBatch,
     from: number,
     { to, weight }: Part,
-    options: RelayOptions,
+    { isLate: isLateNow, isResent, timeoutMs }: PartOptions,
   ): number {
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
@@ -131,7 +134,9 @@ export class ConnectionCommands {
     try {
       checkSession(this.#client, range.session);
       load.account.checkAbandoned();
-      relay.propose(range, part, results, { ...options, role: principal.role, onCallFailed });
+      const { role } = principal;
+      const options = { isLate: isLateNow, isResent, timeoutMs, role, onCallFailed };
+      relay.propose(range, part, results, options);
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }
