@@ -1,8 +1,10 @@
 /** Controls the client processes that generate the load, and merges their results. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChildRpc } from './child.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import { sum } from './math.ts';
 import type { ClientFunctions } from './processes/client.ts';
+import { mergeSamples } from './stages/recorder.ts';
 import type { Testbed } from './testbed.ts';
 import type { Measurement, Workload } from './workload.ts';
 
@@ -20,11 +22,10 @@ export class ClientPool {
     await this.#callAll((child, i) => child.rpc.start({ addresses, workload, index: i }));
   }
 
-  async resetStats(): Promise<void> {
+  /** Measures the next `ms` of the load. */
+  async measure(ms: number): Promise<Measurement> {
     await this.#callAll((child) => child.rpc.resetStats());
-  }
-
-  async measurement(): Promise<Measurement> {
+    await sleep(ms);
     return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
   }
 
@@ -67,6 +68,7 @@ export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
       sum(parts.map(({ completedPer100Ms }) => completedPer100Ms[i] ?? 0)),
     ),
     latencies: LatencyHistogram.merge(parts.map(({ latencies }) => latencies)).encoded,
+    sample: mergeSamples(parts.flatMap(({ sample }) => sample ?? [])),
     offeredPerSecond: sum(parts.map(({ offeredPerSecond = 0 }) => offeredPerSecond)),
     cores: sum(parts.map(({ cores }) => cores)),
   };

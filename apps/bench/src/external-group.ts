@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientPool } from './client-pool.ts';
 import type { GroupMeasurement } from './local-group.ts';
-import { profileDuring } from './processes/probe.ts';
+import { profileDuring, resetCpuOf, threadCoresOf } from './processes/probe.ts';
+import { type Trace, traceRun } from './stages/breakdown.ts';
 import type { Testbed } from './testbed.ts';
 import type { Workload } from './workload.ts';
 
@@ -27,15 +28,18 @@ export class ExternalGroup {
     return new ExternalGroup(workload, clients);
   }
 
-  /**
-   * Measures one run. Omits the replicas' metrics, CPU and memory, which clients cannot observe.
-   */
+  /** Measures one run. Omits the replicas' CPU and memory, which clients cannot observe. */
   async measure(): Promise<GroupMeasurement> {
-    await this.#clients.resetStats();
-    await sleep(this.#workload.measureMs);
-    const measurement = await this.#clients.measurement();
+    await resetCpuOf(this.#clients.byName);
+    const measurement = await this.#clients.measure(this.#workload.measureMs);
+    const threadCores = await threadCoresOf(this.#clients.byName);
     const clientCores = measurement.cores;
-    return { ...measurement, clientCores, leader: undefined, replicaCores: [], memoryMiB: [] };
+    return { ...measurement, clientCores, threadCores, replicaCores: [], memoryMiB: [] };
+  }
+
+  trace(): Promise<Trace> {
+    const processes = Object.values(this.#clients.byName);
+    return traceRun(processes, this.#workload.measureMs, (ms) => this.#clients.measure(ms));
   }
 
   /** Profiles each client process during an extra run, whose results are discarded. */

@@ -1,13 +1,13 @@
 /** Starts and measures a group on this machine, with replicas and clients in child processes. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ReplicaMetrics } from '@rsl/core';
 import { ClientPool } from './client-pool.ts';
-import type { CoresUsed } from './cpu-usage.ts';
+import type { CoresUsed, ThreadCores } from './cpu-usage.ts';
 import { findFreeAddresses } from './free-ports.ts';
 import { ProcessGroup } from './process-group.ts';
-import { profileDuring } from './processes/probe.ts';
+import { profileDuring, threadCoresOf } from './processes/probe.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
+import { type Trace, traceRun } from './stages/breakdown.ts';
 import type { Testbed } from './testbed.ts';
 import { waitFor } from './wait-for.ts';
 import type { Measurement, Workload } from './workload.ts';
@@ -17,8 +17,7 @@ const convergenceTimeoutMs = 30_000;
 export interface GroupMeasurement extends Measurement, CoresUsed {
   /** The resident memory of each replica process at the end of the run, leader first. */
   readonly memoryMiB: readonly number[];
-  /** The metrics that the leader itself recorded during the run. */
-  readonly leader: ReplicaMetrics | undefined;
+  readonly threadCores: ThreadCores;
 }
 
 type Replicas = ProcessGroup<ReplicaFunctions>;
@@ -51,12 +50,8 @@ export class LocalGroup {
   }
 
   async measure(): Promise<GroupMeasurement> {
-    await this.#replicas.callAll(({ probe, rpc }) =>
-      Promise.all([probe.resetCpu(), rpc.resetMetrics()]),
-    );
-    await this.#clients.resetStats();
-    await sleep(this.#workload.measureMs);
-    const measurement = await this.#clients.measurement();
+    await Promise.all(this.#processes.map(({ probe }) => probe.resetCpu()));
+    const measurement = await this.#clients.measure(this.#workload.measureMs);
     const roles = await this.#replicas.findRoles();
     const probes = Object.values(roles).map(({ probe }) => probe);
     return {
@@ -64,8 +59,16 @@ export class LocalGroup {
       replicaCores: await Promise.all(probes.map((probe) => probe.coresUsed())),
       clientCores: measurement.cores,
       memoryMiB: await Promise.all(probes.map((probe) => probe.residentMiB())),
-      leader: await roles.leader.rpc.metrics(),
+      threadCores: await threadCoresOf({ ...roles, ...this.#clients.byName }),
     };
+  }
+
+  get #processes() {
+    return [...this.#replicas.running, ...Object.values(this.#clients.byName)];
+  }
+
+  trace(): Promise<Trace> {
+    return traceRun(this.#processes, this.#workload.measureMs, (ms) => this.#clients.measure(ms));
   }
 
   /** Profiles each process during an extra run, whose results are discarded. */

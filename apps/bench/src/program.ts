@@ -7,6 +7,7 @@ import { choiceOption, decimalParser, integerParser } from './option-parsers.ts'
 import type { RunOptions } from './run.ts';
 import {
   type ExternalGroupOptions,
+  isOrderLoad,
   readLevels,
   sessionsNeededFor,
   typedLoadKinds,
@@ -36,6 +37,7 @@ interface Flags {
   readonly runs: number;
   readonly directory?: string;
   readonly profile?: string;
+  readonly trace?: string;
   readonly json?: true;
   readonly curve?: readonly number[];
   readonly html?: string;
@@ -70,6 +72,7 @@ export function createProgram(actions: CliActions): Command {
     .addOption(choiceOption('--load <kind>', 'commands of --api typed', typedLoadKinds))
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
+    .option('--trace <file>', 'write a sample of the calls, with their stages, for Perfetto')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
     .option('--ratio-min <n>', 'exit with code 3 if throughput / baseline < n', parseRatio)
     .option('--html <file>', 'write a report with charts')
@@ -163,7 +166,13 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     command.error('error: --transport rdma and --rdma-address must be used together');
   const problem = checkWorkload(workload);
   if (problem !== undefined) command.error(`error: ${problem}`);
-  return { workload, runs, directory: log ?? directory, profile: flags.profile };
+  return {
+    workload,
+    runs,
+    directory: log ?? directory,
+    profile: flags.profile,
+    traceFile: flags.trace,
+  };
 }
 
 /** The options that `--api typed` supports. Any other option is an error. */
@@ -173,13 +182,18 @@ const typedApiOptions = new Set([
   'replicas',
   'payload',
   'inFlight',
+  'rate',
+  'sessions',
   'store',
+  'log',
+  'assumePmem',
   'isolation',
   'warmUp',
   'seconds',
   'runs',
   'directory',
   'profile',
+  'trace',
   'json',
 ]);
 
@@ -192,17 +206,21 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
     const name = option.attributeName();
     if (isGiven(name) && !typedApiOptions.has(name)) reject(`--${option.name()}`);
   }
-  if (flags.store === 'memory') reject('--store memory');
-  // With `--api typed`, the client opens only one session, so the per-session limit applies.
+  if (flags.store === 'memory' && flags.isolation === 'thread')
+    reject('--store memory with --isolation thread');
+  // A caller must complete its order, which would prolong a run at a fixed rate.
+  if (flags.rate !== undefined && isOrderLoad(flags.load))
+    reject(`--rate with --load ${flags.load}`);
+  // The client opens only one session by default, so the per-session limit applies.
   const { sessionWindowMax } = sessionLimits;
   if (flags.inFlight > sessionWindowMax) reject(`--in-flight above ${sessionWindowMax}`);
   const inFlight = isGiven('inFlight') ? flags.inFlight : typedApiDefaultInFlight;
-  return toRunOptions({ ...flags, inFlight, sessions: 1 }, command);
+  return toRunOptions({ ...flags, inFlight, sessions: flags.sessions ?? 1 }, command);
 }
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
-  const runsMax = runs + 1; // `--profile` adds a run.
+  const runsMax = runs + 3; // `--profile` adds a run, and tracing adds one with its warm-up.
   // The keys written must outlive all runs, so their TTL is twice the expected time plus a minute.
   const ttlMs = 60_000 + Math.ceil(2 * 1_000 * (flags.warmUp + runsMax * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };

@@ -1,9 +1,17 @@
 /** Runs a workload from start to finish: starts the group, warms up, measures and cleans up. */
+import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureBaseline } from './baseline/baseline.ts';
 import { ExternalGroup } from './external-group.ts';
 import { type GroupMeasurement, LocalGroup } from './local-group.ts';
-import { type CurvePoint, computeStats, summarizeRuns, type WorkloadSummary } from './summary.ts';
+import { toTraceEvents } from './stages/trace-events.ts';
+import {
+  type CurvePoint,
+  computeStats,
+  type GroupResults,
+  summarizeRuns,
+  type WorkloadSummary,
+} from './summary.ts';
 import { withTestbed } from './testbed.ts';
 import { sessionsNeededFor, type Workload } from './workload.ts';
 
@@ -14,6 +22,8 @@ export interface RunOptions {
   readonly directory: string | undefined;
   /** The directory for CPU profiles, if they were requested. */
   readonly profile: string | undefined;
+  /** The file for the traced calls, if it was requested. */
+  readonly traceFile?: string | undefined;
 }
 
 /**
@@ -43,22 +53,38 @@ export async function measureLoadCurve(
     const clients = Math.min(workload.clients, inFlight);
     const sessions = sessionsNeededFor(inFlight / clients);
     const variant = { ...workload, inFlight, clients, sessions, perSecond: undefined };
-    const runs = await measureRuns({ workload: variant, runs: 1, directory, profile: undefined });
-    points.push(...runs.map((run) => ({ inFlight, ...computeStats(run) })));
+    const run = await withGroup(variant, directory, (group) => group.measure());
+    points.push({ inFlight, ...computeStats(run) });
   }
   return points;
 }
 
-function measureRuns(options: RunOptions): Promise<GroupMeasurement[]> {
-  const { directory, profile, runs, workload } = options;
+/** Starts the group and its load, and calls `use` after the warm-up. */
+function withGroup<T>(
+  workload: Workload,
+  directory: string | undefined,
+  use: (group: LocalGroup | ExternalGroup) => Promise<T>,
+): Promise<T> {
   return withTestbed(async (testbed) => {
     const kind = workload.server === undefined ? LocalGroup : ExternalGroup;
     const group = await kind.start(testbed, workload);
     await sleep(workload.warmUpMs);
-    const measurements: GroupMeasurement[] = [];
-    for (let i = 0; i < runs; i += 1) measurements.push(await group.measure());
-    if (profile !== undefined) await group.profile(profile);
+    const result = await use(group);
     await group.finish();
-    return measurements;
+    return result;
   }, directory);
+}
+
+function measureRuns(options: RunOptions): Promise<GroupResults> {
+  const { directory, profile, traceFile, workload } = options;
+  return withGroup(workload, directory, async (group) => {
+    const runs: GroupMeasurement[] = [];
+    while (runs.length < options.runs) runs.push(await group.measure());
+    if (profile !== undefined) await group.profile(profile);
+    // Tracing takes CPU time, so it has a run of its own.
+    const trace = await group.trace();
+    const title = workload.reads === undefined ? 'commands' : 'queries';
+    if (traceFile !== undefined) writeFileSync(traceFile, toTraceEvents({ [title]: trace }));
+    return { runs, trace };
+  });
 }

@@ -1,10 +1,15 @@
 /** Summarizes the runs of a workload. The summary is what `--json` prints. */
 import { cpus } from 'node:os';
-import type { ReplicaMetrics } from '@rsl/core';
-import { type CoresUsed, type CpuPerCommand, cpuPerCommand } from './cpu-usage.ts';
+import {
+  type CoresUsed,
+  type CpuPerCommand,
+  cpuPerCommand,
+  type ThreadCores,
+} from './cpu-usage.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import type { GroupMeasurement } from './local-group.ts';
 import { mean, roundTo, sum } from './math.ts';
+import type { Breakdown, Trace } from './stages/breakdown.ts';
 import type { Measurement, Workload } from './workload.ts';
 
 export interface PerformanceStats {
@@ -48,8 +53,10 @@ export interface WorkloadSummary extends CostStats {
   readonly runs: readonly RunStats[];
   /** Latency percentiles over all runs together, alongside the same percentiles of `baseline`. */
   readonly percentiles: readonly Percentile[];
-  /** The leader's own metrics for the median run. */
-  readonly leader: ReplicaMetrics | undefined;
+  /** The stages of the calls in an extra, traced run. */
+  readonly breakdown: Breakdown;
+  /** Those of the median run. */
+  readonly threadCores: ThreadCores;
   /**
    * Runs of the same I/O without consensus, made before and after `runs`. Empty when measuring
    * external servers (`--group`).
@@ -79,9 +86,14 @@ export function computeCostStats(run: Measurement & CoresUsed): CostStats {
   return { ...computeStats(run), ...cpuPerCommand(run, (1_000 * run.completed) / run.ms) };
 }
 
+export interface GroupResults {
+  readonly runs: readonly GroupMeasurement[];
+  readonly trace: Trace;
+}
+
 export function summarizeRuns(
   workload: Workload,
-  results: readonly GroupMeasurement[],
+  { runs: results, trace }: GroupResults,
   baselines: readonly Measurement[],
 ): WorkloadSummary {
   const runs = results.map((run) => ({
@@ -99,16 +111,18 @@ export function summarizeRuns(
   const baseline = baselines.map(computeStats);
   const medianResult = results[runs.indexOf(median)] as GroupMeasurement;
   const ratio = median.commandsPerSecond / mean(baseline.map((stats) => stats.commandsPerSecond));
-  const firstError = results.find((run) => run.firstError !== undefined)?.firstError;
+  const checked = [...results, ...trace.measurements];
+  const firstError = checked.find((run) => run.firstError !== undefined)?.firstError;
   return {
     ...computeCostStats(medianResult),
     workload,
     throughputRange: [lowest.commandsPerSecond, highest.commandsPerSecond],
-    errors: sum(results.map((run) => run.errors)),
+    errors: sum(checked.map((run) => run.errors)),
     ...(firstError === undefined ? {} : { firstError }),
     runs,
     percentiles: computePercentiles(results, baselines),
-    leader: medianResult.leader,
+    breakdown: trace.breakdown,
+    threadCores: medianResult.threadCores,
     baseline,
     ...(baseline.length === 0 ? {} : { baselineRatio: roundTo(ratio, 3) }),
     machine: describeMachine(),

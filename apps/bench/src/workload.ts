@@ -1,5 +1,6 @@
 /** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
+import type { Sample } from './stages/recorder.ts';
 
 /** With `at-least`, any replica may reply, but not with older data than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
@@ -84,6 +85,8 @@ export interface Measurement {
   readonly completedPer100Ms: readonly number[];
   /** A serialized `LatencyHistogram`. */
   readonly latencies: string;
+  /** Some of the completed calls, if the run was traced. */
+  readonly sample?: Sample | undefined;
   /** The clients' CPU usage, as an average number of busy cores. */
   readonly cores: number;
 }

@@ -42,6 +42,7 @@ export type {
   SlotMessage,
   StopMessage,
 } from './api/diagnostics.ts';
+export type { CommandRun, Span, SpanMessage } from './api/spans.ts';
 export {
   ApplicationError,
   type ArgumentIssue,

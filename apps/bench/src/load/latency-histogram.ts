@@ -41,6 +41,10 @@ export class LatencyHistogram {
     return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.maxUs);
   }
 
+  get meanUs(): number {
+    return this.#flushedHistogram.mean;
+  }
+
   get maxUs(): number {
     return this.#flushedHistogram.maxValue;
   }

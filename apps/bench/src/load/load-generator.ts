@@ -5,7 +5,9 @@
 import { performance } from 'node:perf_hooks';
 import type { ResultListener } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
-import type { Measurement } from '../workload.ts';
+import { CallSampler } from '../stages/recorder.ts';
+import { evenShareOf, type Measurement, type Workload } from '../workload.ts';
+import { type FixedRateSchedule, startFixedRate } from './fixed-rate.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { RandomCommands } from './random-commands.ts';
 
@@ -16,6 +18,7 @@ export type CommandSource = Pick<RandomCommands, 'isExpectedResult' | 'nextBatch
 /** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
   #latencies = new LatencyHistogram();
+  #sampler = CallSampler.start();
   #resetAtMs = performance.now();
   #cpuAtStart = sampleCpu();
   #completedPer100Ms: number[] = [];
@@ -24,6 +27,7 @@ export class LoadStats {
 
   reset(): void {
     this.#latencies = new LatencyHistogram();
+    this.#sampler = CallSampler.start();
     this.#completedPer100Ms = [];
     this.#errors = 0;
     this.#firstError = undefined;
@@ -38,6 +42,7 @@ export class LoadStats {
   recordSuccess(startMs: number): number {
     const atMs = performance.now();
     this.#latencies.record(atMs - startMs);
+    this.#sampler?.onResult(startMs, atMs);
     const bucket = Math.floor((atMs - this.#resetAtMs) / 100);
     while (this.#completedPer100Ms.length <= bucket) this.#completedPer100Ms.push(0);
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
@@ -59,6 +64,7 @@ export class LoadStats {
       firstError: this.#firstError,
       completedPer100Ms: this.#completedPer100Ms.slice(0, Math.floor(ms / 100)),
       latencies,
+      sample: this.#sampler && { calls: [...this.#sampler.calls], rankMax: this.#sampler.rankMax },
       cores: coresUsedSince(this.#cpuAtStart),
     };
   }
@@ -144,4 +150,21 @@ export class LoadGenerator {
     }
     return commands.length;
   }
+}
+
+/** Divides the load equally among `generators`. Returns the schedule of an open loop. */
+export function startLoad(
+  generators: readonly LoadGenerator[],
+  { inFlight, perSecond }: Pick<Workload, 'inFlight' | 'perSecond'>,
+): FixedRateSchedule | undefined {
+  if (perSecond === undefined) {
+    for (const [i, generator] of generators.entries())
+      generator.startClosedLoop(evenShareOf(inFlight, i, generators.length));
+    return undefined;
+  }
+  let sendCount = 0;
+  return startFixedRate(perSecond, (count, dueMs) => {
+    sendCount += 1;
+    generators[sendCount % generators.length]?.send(count, dueMs);
+  });
 }

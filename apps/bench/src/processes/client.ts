@@ -1,9 +1,9 @@
 /** A child process that opens client sessions to the group and generates load on them. */
 import { type Client, connectClient } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
-import { type FixedRateSchedule, startFixedRate } from '../load/fixed-rate.ts';
+import type { FixedRateSchedule } from '../load/fixed-rate.ts';
 import type { KeyValueCommands } from '../load/key-value-commands.ts';
-import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
+import { LoadGenerator, LoadStats, type SendCommands, startLoad } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
 import { sum } from '../math.ts';
 import { waitFor } from '../wait-for.ts';
@@ -24,7 +24,6 @@ let generators: readonly LoadGenerator[] = [];
 /** The keys that each client uses. Empty unless the load goes to a running `rsl-server` group. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
-let startSending = (): void => {};
 
 /** The RPC functions of a `client` child process. */
 export const clientFunctions = {
@@ -37,7 +36,7 @@ export const clientFunctions = {
       await Promise.all(clients.map((client) => client.propose(firstCommand, { timeoutMs })));
     } else keySets = await createKeySets(workload, workload.server.ttlMs);
     const senders = clients.map((client) => createSender(client, workload.reads));
-    startLoad(senders, workload, index);
+    startSending(senders, workload, index);
   },
 
   /** Stops the load and deletes the keys it used. Returns how many keys had a wrong value. */
@@ -69,28 +68,15 @@ export const clientFunctions = {
  * Starts this process's share of the load, divided equally among `senders`. `index` is the
  * zero-based index of this client process.
  */
-function startLoad(senders: readonly SendCommands[], workload: Workload, index: number): void {
+function startSending(senders: readonly SendCommands[], workload: Workload, index: number): void {
   const { inFlight, payloadBytes, perSecond, sessions } = workload;
   generators = senders.map((send, i) => {
     const options = { seed: 1 + index * senders.length + i, sessions };
     return new LoadGenerator(send, keySets[i] ?? new RandomCommands(payloadBytes, options), stats);
   });
-  const share = evenShareOf(perSecond ?? inFlight, index, workload.clients);
-  startSending = () => (perSecond === undefined ? startClosedLoop(share) : startOpenLoop(share));
-  startSending();
-}
-
-function startClosedLoop(inFlight: number): void {
-  for (const [i, generator] of generators.entries())
-    generator.startClosedLoop(evenShareOf(inFlight, i, generators.length));
-}
-
-function startOpenLoop(perSecond: number): void {
-  let sendCount = 0;
-  schedule = startFixedRate(perSecond, (count, dueMs) => {
-    sendCount += 1;
-    generators[sendCount % generators.length]?.send(count, dueMs);
-  });
+  const shareOf = (total: number): number => evenShareOf(total, index, workload.clients);
+  const share = { inFlight: shareOf(inFlight), perSecond: perSecond && shareOf(perSecond) };
+  schedule = startLoad(generators, share);
 }
 
 function connectSessions(addresses: readonly string[], workload: Workload): readonly Client[] {

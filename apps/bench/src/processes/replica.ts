@@ -47,8 +47,6 @@ export function replicaFunctions(setup: ReplicaSetup) {
     leader: () => replica.status().leader,
     /** Equal on replicas that have executed the same commands. */
     state: () => `${machine.commandCount} ${machine.checksum}`,
-    metrics: () => replica.metrics(),
-    resetMetrics: () => void replica.metrics({ reset: true }),
   };
 }
 

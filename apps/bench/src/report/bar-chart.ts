@@ -16,13 +16,16 @@ export interface ChartTable {
 }
 
 const margin = 20;
-const labelWidth = 125;
 const columnWidth = 260;
 const barWidthMax = 170;
 const rowHeight = 28;
 
 /** `notes` are lines below the tables. */
-export function drawBarChart(tables: readonly ChartTable[], notes: readonly string[]): string {
+export function drawBarChart(
+  tables: readonly ChartTable[],
+  notes: readonly string[],
+  labelWidth = 125,
+): string {
   const elements: string[] = [];
   let y = 0;
   const addText = (x: number, text: string, attributes = '') =>
@@ -38,7 +41,8 @@ export function drawBarChart(tables: readonly ChartTable[], notes: readonly stri
       addText(margin, label);
       for (const [i, { bar, text }] of cells.entries()) {
         const max = Math.max(...rows.map((row) => row.cells[i]?.bar.highest ?? 0));
-        const xOf = (value: number): number => leftOf(i) + Math.ceil((barWidthMax * value) / max);
+        const xOf = (value: number): number =>
+          leftOf(i) + Math.ceil((barWidthMax * value) / (max || 1));
         const stroke = `stroke="${isHighlighted ? '#3b82f6' : '#b6bec9'}" stroke-width="20"`;
         elements.push(
           `<path d="M${leftOf(i)} ${y - 5}H${xOf(bar.median)}" ${stroke}/>`,

@@ -45,21 +45,33 @@ export class BankCallers implements Callers {
     return this.#ids.map((id, n) => [id, this.#balances[n] as number]);
   }
 
-  measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
+  measureWrites(
+    ms: number,
+    options: OptionsKind = 'none',
+    perSecond?: number,
+  ): Promise<Measurement> {
     const createOptions = optionsFactory(options, this.#targets.length);
-    return measureCallers(this.#targets, ms, ({ commands }) => {
-      const payer = randomBelow(accountCount);
-      const payee = (payer + 1 + randomBelow(accountCount - 1)) % accountCount;
-      const amount = 1 + randomBelow(amountMax);
-      const from = this.#addToBalance(payer, -amount);
-      const to = this.#addToBalance(payee, amount);
-      return commands.transfer({ from, to, amount }, createOptions());
-    });
+    return measureCallers(
+      this.#targets,
+      ms,
+      ({ commands }) => {
+        const payer = randomBelow(accountCount);
+        const payee = (payer + 1 + randomBelow(accountCount - 1)) % accountCount;
+        const amount = 1 + randomBelow(amountMax);
+        const from = this.#addToBalance(payer, -amount);
+        const to = this.#addToBalance(payee, amount);
+        return commands.transfer({ from, to, amount }, createOptions());
+      },
+      { perSecond },
+    );
   }
 
-  measureQueries(ms: number): Promise<Measurement> {
-    return measureCallers(this.#targets, ms, ({ queries }) =>
-      queries.balance(this.#ids[randomBelow(accountCount)] as string),
+  measureQueries(ms: number, perSecond?: number): Promise<Measurement> {
+    return measureCallers(
+      this.#targets,
+      ms,
+      ({ queries }) => queries.balance(this.#ids[randomBelow(accountCount)] as string),
+      { perSecond },
     );
   }
 

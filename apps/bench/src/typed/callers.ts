@@ -1,4 +1,5 @@
-/** The closed loop of concurrent callers that generates each load of `rsl-bench --api typed`. */
+/** The concurrent callers that generate each load of `rsl-bench --api typed`. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallOptions } from '@rsl/core';
 import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';
@@ -26,35 +27,45 @@ export function optionsFactory(
 export interface Callers {
   /** What the commands of these callers have added to the balance of each account. */
   readonly balances: [id: string, balance: number][];
-  measureWrites(ms: number, options?: OptionsKind): Promise<Measurement>;
-  measureQueries(ms: number): Promise<Measurement>;
+  measureWrites(ms: number, options?: OptionsKind, perSecond?: number): Promise<Measurement>;
+  measureQueries(ms: number, perSecond?: number): Promise<Measurement>;
 }
 
 /** Returns the target of each of `count` callers. */
 export const spreadCallers = <T>(targets: readonly T[], count: number): T[] =>
   Array.from({ length: count }, (_, i) => targets[i % targets.length] as T);
 
-interface CallerHooks<C, R> {
+interface CallerOptions<C, R> {
+  /** Makes the callers take turns at this rate. Latency then counts from when a call was due. */
+  readonly perSecond?: number | undefined;
   readonly checkResult?: (caller: C, result: R) => void;
   /** False while the caller must continue although the time is over. */
   readonly canStop?: (caller: C) => boolean;
 }
 
 /**
- * Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. A
- * caller stops with an error if a call or `checkResult` throws.
+ * Runs all callers for `ms`. Each caller makes sequential calls, and at least one call is made.
+ * A caller stops with an error if a call or `checkResult` throws.
  */
 export async function measureCallers<C, R>(
   callers: readonly C[],
   ms: number,
   call: (caller: C) => Promise<R>,
-  { canStop, checkResult }: CallerHooks<C, R> = {},
+  { canStop, checkResult, perSecond }: CallerOptions<C, R> = {},
 ): Promise<Measurement> {
   const stats = new LoadStats();
   const endMs = performance.now() + ms;
+  let scheduledCount = 0;
   const runCaller = async (caller: C): Promise<void> => {
     let nowMs = performance.now();
     do {
+      if (perSecond !== undefined) {
+        nowMs = endMs - ms + (1_000 * scheduledCount) / perSecond;
+        if (nowMs > endMs) return;
+        scheduledCount += 1;
+        // A timer may fire slightly early.
+        while (performance.now() < nowMs) await sleep(nowMs - performance.now());
+      }
       const result = await call(caller);
       checkResult?.(caller, result);
       nowMs = stats.recordSuccess(nowMs);

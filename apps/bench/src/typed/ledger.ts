@@ -37,21 +37,30 @@ export class LedgerCallers implements Callers {
     return this.#accounts.flatMap(({ id, balance }) => (balance === 0 ? [] : [[id, balance]]));
   }
 
-  measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
+  measureWrites(
+    ms: number,
+    options: OptionsKind = 'none',
+    perSecond?: number,
+  ): Promise<Measurement> {
     const createOptions = optionsFactory(options, this.#accounts.length);
-    return this.#measure(ms, (account) => {
+    return this.#measure(ms, perSecond, (account) => {
       const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
       return account.calls.commands.deposit({ id: account.id, amount }, createOptions());
     });
   }
 
-  measureQueries(ms: number): Promise<Measurement> {
-    return this.#measure(ms, ({ calls, id }) => calls.queries.balance(id));
+  measureQueries(ms: number, perSecond?: number): Promise<Measurement> {
+    return this.#measure(ms, perSecond, ({ calls, id }) => calls.queries.balance(id));
   }
 
-  #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
+  #measure(
+    ms: number,
+    perSecond: number | undefined,
+    call: (account: Account) => Promise<number>,
+  ): Promise<Measurement> {
     return measureCallers(this.#accounts, ms, call, {
+      perSecond,
       checkResult({ balance, id }, result) {
         if (result !== balance) throw new Error(`the balance of ${id} was not ${balance}`);
       },

@@ -1,15 +1,19 @@
 /** A group of `startNode` processes on this machine, and a client process that connects to it. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ChildRpc } from '../child.ts';
-import type { CoresUsed } from '../cpu-usage.ts';
+import type { CoresUsed, ThreadCores } from '../cpu-usage.ts';
 import { findFreeAddresses } from '../free-ports.ts';
 import { ProcessGroup } from '../process-group.ts';
+import { resetCpuOf, threadCoresOf } from '../processes/probe.ts';
+import { type Trace, traceRun } from '../stages/breakdown.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Measurement, Workload } from '../workload.ts';
 import type { OptionsKind } from './callers.ts';
 import type { ClientProcess, NodeProcess } from './processes.ts';
 
-export type LoadMeasurement = Measurement & CoresUsed;
+export type LoadMeasurement = Measurement & CoresUsed & { readonly threadCores: ThreadCores };
+
+type Load = 'leader' | 'client' | 'queries';
 
 interface NodeGroupOptions {
   readonly api: 'bytes' | 'typed';
@@ -33,14 +37,11 @@ export class NodeGroup {
   }
 
   /** Runs a load for `ms`. The commands come from the leader's process or from the client's. */
-  async measure(
-    load: 'leader' | 'client' | 'queries',
-    ms: number,
-    options: OptionsKind = 'none',
-  ): Promise<LoadMeasurement> {
+  async measure(load: Load, ms: number, options: OptionsKind = 'none'): Promise<LoadMeasurement> {
     const roles = await this.nodes.findRoles();
     const probes = Object.values(roles).map(({ probe }) => probe);
-    await Promise.all(probes.map((probe) => probe.resetCpu()));
+    const processes = load === 'leader' ? roles : { ...roles, client: this.client };
+    await resetCpuOf(processes);
     const { rpc: source } = load === 'leader' ? roles.leader : this.client;
     const measurement = await (load === 'queries'
       ? this.client.rpc.measureQueries(ms)
@@ -50,7 +51,12 @@ export class NodeGroup {
       ...measurement,
       replicaCores: cpuMs.map((used) => used / measurement.ms),
       clientCores: load === 'leader' ? undefined : measurement.cores,
+      threadCores: await threadCoresOf(processes),
     };
+  }
+
+  trace(load: Load, ms: number): Promise<Trace> {
+    return traceRun([...this.nodes.running, this.client], ms, (runMs) => this.measure(load, runMs));
   }
 
   /** Checks each node's state against the acknowledged commands. Returns a message per mismatch. */

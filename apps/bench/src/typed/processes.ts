@@ -7,9 +7,10 @@ import { nvmLog } from '@rsl/log-nvm';
 import type { EffectsOf } from '@rsl/machine';
 import { connect, type RslNode, startNode } from '@rsl/node';
 import type { NodeMachine } from '@rsl/node/internal';
+import { memoryLog } from '@rsl/testing';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
-import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
+import { LoadGenerator, LoadStats, type SendCommands, startLoad } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
 import type { MemberSetup } from '../process-group.ts';
 import { isOrderLoad, type Measurement, type Workload } from '../workload.ts';
@@ -49,9 +50,10 @@ export interface ClientProcess extends LoadSource {
   measureQueries(ms: number): Promise<Measurement>;
 }
 
-function logOptionOf({ dataDir, workload: { store } }: NodeSetup) {
+function logOptionOf({ dataDir, workload: { assumesPmem, store } }: NodeSetup) {
+  if (store === 'memory') return memoryLog();
   if (store !== 'nvm') return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
+  return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: assumesPmem }));
 }
 
 async function start<M extends NodeMachine>(
@@ -67,20 +69,22 @@ async function start<M extends NodeMachine>(
   return node;
 }
 
-function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload): LoadSource {
-  const commands = new RandomCommands(workload.payloadBytes);
+function bytesLoadSource(senders: Promise<SendCommands[]>, workload: Workload): LoadSource {
+  const { inFlight, payloadBytes, perSecond } = workload;
+  const commands = new RandomCommands(payloadBytes);
   let acknowledged = 0;
-  const measure = async (send: SendCommands, ms: number): Promise<Measurement> => {
+  const measure = async (sends: SendCommands[], ms: number): Promise<Measurement> => {
     const stats = new LoadStats();
-    const generator = new LoadGenerator(send, commands, stats);
-    generator.startClosedLoop(workload.inFlight);
+    const generators = sends.map((send) => new LoadGenerator(send, commands, stats));
+    const schedule = startLoad(generators, { inFlight, perSecond });
     await sleep(ms);
-    await generator.drain();
+    schedule?.stop();
+    await Promise.all(generators.map((generator) => generator.drain()));
     return stats.measurement;
   };
   return {
     async measureWrites(ms) {
-      const measurement = await measure(await sender, ms);
+      const measurement = await measure(await senders, ms);
       acknowledged += measurement.completed;
       return measurement;
     },
@@ -92,12 +96,12 @@ function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload): Loa
 export function bytesNodeFunctions(setup: NodeSetup): NodeProcess {
   const machine = new ChecksumStateMachine();
   const started = start(machine, setup);
-  const sender = started.then(({ replica }): SendCommands => {
-    return (commands, results) => replica.proposeMany(commands, results);
-  });
+  const senders = started.then(({ replica }): SendCommands[] => [
+    (commands, results) => replica.proposeMany(commands, results),
+  ]);
   return {
     leader: async () => (await started).status().leader,
-    ...bytesLoadSource(sender, setup.workload),
+    ...bytesLoadSource(senders, setup.workload),
     async state() {
       await (await started).replica.barrier('linearizable');
       return { totals: new Map([['commands', machine.commandCount]]), checksum: machine.checksum };
@@ -106,9 +110,11 @@ export function bytesNodeFunctions(setup: NodeSetup): NodeProcess {
 }
 
 export function bytesClientFunctions({ addresses, workload }: ClientSetup): LoadSource {
-  const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
-  const send: SendCommands = (commands, results) => client.proposeMany(commands, results);
-  return bytesLoadSource(Promise.resolve(send), workload);
+  const senders = Array.from({ length: workload.sessions }, (): SendCommands => {
+    const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
+    return (commands, results) => client.proposeMany(commands, results);
+  });
+  return bytesLoadSource(Promise.resolve(senders), workload);
 }
 
 async function startTypedNode(setup: NodeSetup) {
@@ -131,7 +137,8 @@ export function typedNodeFunctions(setup: NodeSetup): NodeProcess {
   const started = startTypedNode(setup);
   return {
     leader: async () => (await started).node.status().leader,
-    measureWrites: async (ms, options) => (await started).callers.measureWrites(ms, options),
+    measureWrites: async (ms, options) =>
+      (await started).callers.measureWrites(ms, options, setup.workload.perSecond),
     acknowledgedTotals: async () => (await started).callers.balances,
     state: async () => ({ totals: await (await started).balances() }),
   };
@@ -172,9 +179,10 @@ async function connectCallers({ addresses, workload }: ClientSetup): Promise<Cal
 
 export function typedClientFunctions(setup: ClientSetup): ClientProcess {
   const callers = connectCallers(setup);
+  const { perSecond } = setup.workload;
   return {
-    measureWrites: async (ms, options) => (await callers).measureWrites(ms, options),
-    measureQueries: async (ms) => (await callers).measureQueries(ms),
+    measureWrites: async (ms, options) => (await callers).measureWrites(ms, options, perSecond),
+    measureQueries: async (ms) => (await callers).measureQueries(ms, perSecond),
     acknowledgedTotals: async () => (await callers).balances,
   };
 }

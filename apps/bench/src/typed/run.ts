@@ -3,13 +3,18 @@
  * the leader's process and from a remote client. For comparison, it measures a second group whose
  * commands are raw bytes. Each kind of call is a separate *load*, and loads run one at a time.
  */
+import { writeFileSync } from 'node:fs';
 import { profileDuring } from '../processes/probe.ts';
 import type { RunOptions } from '../run.ts';
+import type { Trace } from '../stages/breakdown.ts';
+import { toTraceEvents } from '../stages/trace-events.ts';
 import { withTestbed } from '../testbed.ts';
+import type { Measurement } from '../workload.ts';
 import { type LoadMeasurement, NodeGroup } from './node-group.ts';
 import {
   type ByLoad,
   summarizeTypedRuns,
+  type TracedLoad,
   type TypedSummary,
   typedLoadNames,
   typedLoads,
@@ -19,21 +24,31 @@ import {
 type Groups = Readonly<Record<'bytes' | 'typed', NodeGroup>>;
 
 export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
-  const { directory, profile, workload } = options;
+  const { directory, profile, traceFile, workload } = options;
   return withTestbed(async (testbed) => {
     const bytes = await NodeGroup.start(testbed, { api: 'bytes', workload });
     const typed = await NodeGroup.start(testbed, { api: 'typed', workload });
     const groups = { bytes, typed };
-    // The warm-up and profiling runs contribute errors to the report, but no timings.
+    // The warm-up, profiled and traced runs contribute errors to the report, but no throughput.
     const warmUp = await runLoads(groups, workload.warmUpMs / typedLoadNames.length);
-    const unmeasured = Object.values(warmUp);
+    const unmeasured: Measurement[] = Object.values(warmUp);
     const runs = [];
     while (runs.length < options.runs) runs.push(await runLoads(groups, workload.measureMs));
     if (profile !== undefined)
       unmeasured.push(...(await profileLoads(groups, profile, workload.measureMs)));
+    const traces: Record<string, Trace> = {};
+    const traced: TracedLoad[] = [];
+    for (const name of typedLoadNames.filter((each) => typedLoads[each].options === 'none')) {
+      const { api, load, title } = typedLoads[name];
+      const trace = (traces[title] = await groups[api].trace(load, workload.measureMs));
+      unmeasured.push(...trace.measurements);
+      const threadCores = runs.at(-1)?.[name].threadCores ?? {};
+      traced.push({ name, breakdown: trace.breakdown, threadCores });
+    }
+    if (traceFile !== undefined) writeFileSync(traceFile, toTraceEvents(traces));
     const mismatches = await Promise.all([bytes, typed].map((g) => g.findStateMismatches()));
     const stateErrors = mismatches.flat().map((firstError) => ({ errors: 1, firstError }));
-    return summarizeTypedRuns(workload, runs, [...unmeasured, ...stateErrors]);
+    return summarizeTypedRuns(workload, runs, [...unmeasured, ...stateErrors], traced);
   }, directory);
 }
 

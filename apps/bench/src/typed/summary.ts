@@ -1,5 +1,7 @@
 /** Summarizes the runs of `--api typed` and checks its targets. `--json` prints the summary. */
+import type { ThreadCores } from '../cpu-usage.ts';
 import { roundTo, type Spread, type Spreads, spreadOf, spreadsOf, sum } from '../math.ts';
+import type { Breakdown } from '../stages/breakdown.ts';
 import {
   type CostStats,
   computeCostStats,
@@ -32,7 +34,7 @@ export const typedLoads = {
   remoteSignal: loadOf('remote, signal', 'typed', 'client', 'signal'),
   remoteQueries: loadOf('remote queries', 'typed', 'queries'),
 };
-type LoadName = keyof typeof typedLoads;
+export type LoadName = keyof typeof typedLoads;
 export const typedLoadNames = Object.keys(typedLoads) as readonly LoadName[];
 export type ByLoad<T> = Readonly<Record<LoadName, T>>;
 
@@ -42,11 +44,20 @@ interface Ratio extends Spread {
   readonly min?: number;
 }
 
+/** Where the time goes in one of the loads whose calls have no options. */
+export interface TracedLoad {
+  readonly name: LoadName;
+  readonly breakdown: Breakdown;
+  /** Those of the last measured run. */
+  readonly threadCores: ThreadCores;
+}
+
 export interface TypedSummary extends Verdict, Pick<WorkloadSummary, 'machine'> {
   readonly workload: Workload;
   readonly loads: ByLoad<Spreads<CostStats>>;
   readonly runs: readonly ByLoad<CostStats>[];
   readonly ratios: readonly Ratio[];
+  readonly traced: readonly TracedLoad[];
   /** The number of failed calls, plus the number of replicas that ended in a wrong state. */
   readonly errors: number;
   readonly firstError: string | undefined;
@@ -63,6 +74,7 @@ export function summarizeTypedRuns(
   workload: Workload,
   measured: readonly ByLoad<LoadMeasurement>[],
   unmeasured: readonly Pick<Measurement, 'errors' | 'firstError'>[],
+  traced: readonly TracedLoad[],
 ): TypedSummary {
   const runs = measured.map((run) => byLoad((name) => computeCostStats(run[name])));
   const loads = byLoad((name) => spreadsOf(runs.map((run) => run[name])));
@@ -94,5 +106,5 @@ export function summarizeTypedRuns(
   const isFast = ratios.every(({ median, min = 0 }) => median >= min);
   const verdict = { isCorrect: errors === 0, isFast };
   const machine = describeMachine();
-  return { workload, loads, runs, ratios, errors, firstError, ...verdict, machine };
+  return { workload, loads, runs, ratios, traced, errors, firstError, ...verdict, machine };
 }

@@ -17,6 +17,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
   const queries = new PendingQueries(
     { ...defaultClientLimits, ...fixedClientLimits, ...limits },
     () => ++lastNumber,
+    'tested',
   );
   for (const { window } of queries.lanes) window.startSize = 100;
   const outcomes: string[] = [];

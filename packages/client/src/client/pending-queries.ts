@@ -15,6 +15,8 @@ import {
   createClientWindow,
   lateCallError,
   LateCalls,
+  publishSpan,
+  spanChannel,
   type WaitingCall,
 } from '@rsl/core/internal';
 import { plainViewOf } from '@rsl/bytes';
@@ -24,7 +26,7 @@ import {
   markOf,
   type RequestDenied,
 } from '../protocol/client-messages.ts';
-import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
+import { encodeQueries, readResponse, requestIdOf } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
@@ -56,6 +58,8 @@ export interface SentBatch {
   pendingCount: number;
   /** Where its pending queries count as sent, if anywhere. */
   readonly lane: Lane | undefined;
+  /** Identifies the request in spans. Undefined if `rsl:span` had no subscribers. */
+  readonly id: string | undefined;
 }
 
 interface Lane extends PacedCalls {
@@ -72,6 +76,7 @@ const createLane = (): Lane => ({
 export class PendingQueries {
   /** Linearizable queries wait for a leader, and must not hold back the others meanwhile. */
   readonly lanes = [createLane(), createLane()] as const;
+  readonly #group: string;
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
   readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
@@ -88,7 +93,8 @@ export class PendingQueries {
   /** The highest slot reported in any response. */
   seenThrough: Slot = 0;
 
-  constructor(limits: ClientLimits, nextRequestNumber: () => number) {
+  constructor(limits: ClientLimits, nextRequestNumber: () => number, group: string) {
+    this.#group = group;
     this.#limits = limits;
     this.#requestQueriesMax = limits.frameCommandsMax;
     this.#nextRequestNumber = nextRequestNumber;
@@ -169,9 +175,11 @@ export class PendingQueries {
   ): boolean {
     const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
     const request = requestFor(queries, level, this.#nextRequestNumber(), nowMs);
+    const id = spanChannel.hasSubscribers ? requestIdOf(request) : undefined;
+    if (id !== undefined) this.#publish('send', id);
     try {
       if (!send(request)) return false;
-      this.#markSent(request.number, queries, this.#laneOf(level));
+      this.#markSent(request.number, id, queries, this.#laneOf(level));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       // The request is too large for the connection. Halve it, or fail its only query.
@@ -208,6 +216,7 @@ export class PendingQueries {
     else if (count >= this.#requestQueriesMax)
       this.#requestQueriesMax = Math.min(2 * count, this.#limits.frameCommandsMax);
     this.#requeue(batch, count);
+    if (batch.id !== undefined) this.#publish('answer', batch.id);
     const view = plainViewOf(bytes);
     for (let i = 0; i < count; i += 1) {
       const query = batch.queries[i] as PendingQuery;
@@ -266,8 +275,17 @@ export class PendingQueries {
     query.container = unsent.add(query);
   }
 
-  #markSent(number: number, queries: readonly PendingQuery[], lane: Lane | undefined): void {
-    const batch = { number, queries, pendingCount: queries.length, lane };
+  #publish(step: 'send' | 'answer', request: string): void {
+    publishSpan({ group: this.#group, replica: undefined }, { step, request });
+  }
+
+  #markSent(
+    number: number,
+    id: string | undefined,
+    queries: readonly PendingQuery[],
+    lane: Lane | undefined,
+  ): void {
+    const batch = { number, queries, pendingCount: queries.length, lane, id };
     if (lane !== undefined) lane.sentCount += queries.length;
     this.#sent.set(number, batch);
     for (const query of queries) {

@@ -120,7 +120,7 @@ export class RequestDispatcher<C, R> {
     this.#sender = new SessionSender(options, { throwIfClosed, onQueued });
     this.calls = this.#sender.api;
     this.#requests = new PendingRequests(limits.pendingCallsMax);
-    this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
+    this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber(), options.group);
     this.#pacing = new CallPacing([this.#sender, ...this.#queries.lanes]);
     const on = {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
@@ -381,7 +381,7 @@ export class RequestDispatcher<C, R> {
     const { sentWeight } = pending;
     if (joined !== undefined) pending.resolve(firstSequence, joined);
     // A command that is no longer pending, such as the one that was just resolved, is skipped.
-    pending.resolveRange(firstSequence, count, results);
+    this.#sender.onResults(firstSequence, count, results);
     const weight = Math.max(0, sentWeight - pending.sentWeight);
     window.onAnswered(weight, this.#sessionUsedAtMs, executionUs / 1_000);
     lateCalls.onAnswer();

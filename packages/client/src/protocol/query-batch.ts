@@ -6,7 +6,7 @@
 import { inspect } from 'node:util';
 import { QueryFailedError, RslError } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
-import { plainViewOf } from '@rsl/bytes';
+import { crc32, plainViewOf } from '@rsl/bytes';
 import { decodeSubBatch, SubBatchWriter } from '@rsl/core/internal';
 import { checkWireError, parseJsonObject } from './client-messages.ts';
 import { SubBatchBuilder } from './sub-batch-builder.ts';
@@ -167,3 +167,7 @@ class ResponseBuilder {
     return Buffer.concat([results, this.#failures.encode()]);
   }
 }
+
+/** Identifies a request in spans. Its number alone does not, because every client counts from 1. */
+export const requestIdOf = ({ bytes, number }: { bytes: Uint8Array; number: number }): string =>
+  `${number}.${crc32(bytes)}`;

@@ -174,6 +174,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       timer,
       onException: (...details) => this.#onException(...details),
     });
+    instrumented.subBatches = () => this.#runner.subBatches;
     this.state = new LocalReplicatedState(this.#runner, stateMachine, heap);
     this.#sharedHeap = heap && SharedHeap.of(heap);
     if (options.recordedDivergence !== undefined)

@@ -341,6 +341,11 @@ export class StateMachineRunner {
     this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
 
+  /** The sub-batches (runs of commands) of the batch that was opened last. */
+  get subBatches(): BatchReader['subBatches'] {
+    return this.#reader.subBatches;
+  }
+
   #isSkipped(slot: Slot): boolean {
     return this.skippedSlots.size > 0 && this.skippedSlots.has(slot);
   }

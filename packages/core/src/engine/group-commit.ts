@@ -10,6 +10,7 @@
  * IDs such as (P2) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
+import { spanChannel } from '../api/spans.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { sameBallot } from '../paxos/ballot.ts';
@@ -163,6 +164,7 @@ export class GroupCommit {
       invariant(() => this.pendingBytes >= 0, 'commit-3: pending bytes are never negative');
       if (CONTRACTS && error !== undefined) this.#hasFailed = true;
       if (error !== undefined) return this.#fail(error);
+      if (spanChannel.hasSubscribers) this.#metrics?.publishAppend(startedMs, records);
       for (const send of sends) this.#deliver(send);
       for (const run of callbacks) run();
       if (this.#isBacklogged) this.flush();

@@ -1,4 +1,5 @@
 /** Creates a replica's counters and metrics. */
+import type { DiagnosticSource } from '../api/diagnostics.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -15,9 +16,11 @@ export function createInstrumentation(
   { slow, limits, timings }: { readonly slow: SlowThresholds; limits: Limits; timings: Timings },
   clock: Clock,
   logger: Logger,
+  source?: DiagnosticSource,
 ): Instrumentation {
   const counters = new Counters();
   const warnings = new SlowWarnings(slow, clock, logger, counters);
   const { slotsInFlightMax } = limits;
-  return { counters, metrics: new Metrics(clock, warnings, slotsInFlightMax, timings.tickMs) };
+  const metrics = new Metrics(clock, warnings, slotsInFlightMax, timings.tickMs, source);
+  return { counters, metrics };
 }

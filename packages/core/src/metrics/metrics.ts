@@ -1,14 +1,18 @@
 /**
- * Records latencies and batch sizes. Reading the clock is costly, so some measurements use the
- * cached `nowMs`. A *turn* is one pass of the protocol's loop, and a *tick* is one firing of the
- * replica's periodic timer.
+ * Records latencies and batch sizes, and publishes those of slots as spans. Reading the clock is
+ * costly, so some measurements use the cached `nowMs`. A *turn* is one pass of the protocol's loop,
+ * and a *tick* is one firing of the replica's periodic timer.
  */
+import type { DiagnosticSource } from '../api/diagnostics.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from '../api/replica-metrics.ts';
+import { publishSpan, type Span, spanChannel } from '../api/spans.ts';
+import type { SubBatchHeader } from '../codec/sub-batch.ts';
+import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
-import type { SessionId } from '../sessions/session-key.ts';
+import { type SessionId, sessionIdOf } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
 import type { SlowWarnings } from './slow-warnings.ts';
 
@@ -18,6 +22,7 @@ export const commandsPerSample = 64;
 export class Metrics {
   readonly #clock: Clock;
   readonly #warnings: SlowWarnings;
+  readonly #source: DiagnosticSource | undefined;
   readonly #histograms = {
     commandUs: new Histogram(),
     decideUs: new Histogram(),
@@ -45,7 +50,15 @@ export class Metrics {
   #logProgressMs = 0;
   #resetAtMs: number;
 
-  constructor(clock: Clock, warnings: SlowWarnings, slotsInFlightMax: number, tickMs: number) {
+  /** Without a `source`, no spans are published. */
+  constructor(
+    clock: Clock,
+    warnings: SlowWarnings,
+    slotsInFlightMax: number,
+    tickMs: number,
+    source?: DiagnosticSource,
+  ) {
+    this.#source = source;
     this.#clock = clock;
     this.#warnings = warnings;
     this.#proposalTimes = new ProposalTimes(slotsInFlightMax);
@@ -77,6 +90,31 @@ export class Metrics {
     const proposedAtMs = this.#proposalTimes.take(slot);
     if (proposedAtMs !== undefined)
       this.#histograms.decideUs.record(1_000 * (this.nowMs - proposedAtMs));
+    if (spanChannel.hasSubscribers) this.#publish({ step: 'decide', slot }, proposedAtMs);
+  }
+
+  /** Publishes a span that ends now. Without `startedMs`, it also starts now. */
+  #publish(span: Span, startedMs: number | undefined): void {
+    const durationMs = startedMs === undefined ? 0 : this.#clock.nowMs() - startedMs;
+    if (this.#source !== undefined) publishSpan(this.#source, span, durationMs);
+  }
+
+  /** Publishes the span of a durable append, if it holds votes. */
+  publishAppend(startedMs: number, records: readonly LogRecord[]): void {
+    const slots = records.flatMap((record) => (record.kind === 'vote' ? record.slot : []));
+    if (slots.length > 0) this.#publish({ step: 'append', slots }, startedMs);
+  }
+
+  publishExecution(
+    startedMs: number,
+    slot: Slot,
+    calls: number,
+    subBatches: readonly SubBatchHeader[],
+  ): void {
+    const runs = subBatches.flatMap(({ count, session }) =>
+      session ? { session: sessionIdOf(session), firstSequence: session.firstSequence, count } : [],
+    );
+    this.#publish({ step: 'execute', slot, calls, runs }, startedMs);
   }
 
   /** Stops measuring the slots in flight, since another leader may decide them. */
@@ -249,6 +287,8 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   #startedMs = 0;
   #commands = 0;
   #bytes = 0;
+  /** Returns the sub-batches (runs of commands) of the slot that is executing. */
+  subBatches: () => readonly SubBatchHeader[] = () => [];
   /** The total time that all slots have taken, including those of a log replay. */
   executionMs = 0;
   readonly releases: StateMachine['releases'];
@@ -298,6 +338,14 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
     this.#machine.endSlot?.(context);
     const ms = this.#clock.nowMs() - this.#startedMs;
     this.executionMs += ms;
-    if (context.live) this.#metrics.onExecuted(context.slot, ms, this.#commands, this.#bytes);
+    if (!context.live) return;
+    this.#metrics.onExecuted(context.slot, ms, this.#commands, this.#bytes);
+    if (spanChannel.hasSubscribers)
+      this.#metrics.publishExecution(
+        this.#startedMs,
+        context.slot,
+        this.#commands,
+        this.subBatches(),
+      );
   }
 }

@@ -3,8 +3,10 @@
  * and hands them out as *sub-batches* (encoded runs of commands). The session ensures that a resent
  * command executes at most once. @rsl/client does the I/O, and decides when to retry.
  */
-import type { CommandList, ResultListener } from '../api/api.ts';
+import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts';
+import type { DiagnosticSource } from '../api/diagnostics.ts';
 import type { MulticallTarget } from '../api/multicall-target.ts';
+import { publishSpan, spanChannel } from '../api/spans.ts';
 import { commandTooLargeError, type RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -52,6 +54,7 @@ export class SessionSender<C, R> implements ProposalSink {
   /** A burst starts small, because other clients wait behind its commands if those are slow. */
   readonly startCalls = 12;
   readonly lateCalls: LateCalls;
+  readonly #source: DiagnosticSource;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
@@ -73,7 +76,7 @@ export class SessionSender<C, R> implements ProposalSink {
     this.lateCalls = this.pending.lateCalls;
     // The origin and the run ID identify a replica, so a client has neither.
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
-    const source = { group, replica: undefined };
+    const source = (this.#source = { group, replica: undefined });
     this.api = new ProposalApi({ target: this, codec, clock, logger, source });
     this.#sizer = new MulticallSizer(clock, codec.forEachCall?.bind(codec));
     this.multicallTarget = {
@@ -171,7 +174,27 @@ export class SessionSender<C, R> implements ProposalSink {
     const roomCount = isClosing ? commandsMax : this.#pollRoom(nowMs);
     const countMax = Math.min(acceptedCount, roomCount, commandsMax);
     if (countMax <= 0) return undefined;
-    return this.#packer.pack(this.#countWithSharedDeadline(countMax, nowMs), bytesMax);
+    const subBatch = this.#packer.pack(this.#countWithSharedDeadline(countMax, nowMs), bytesMax);
+    if (spanChannel.hasSubscribers)
+      this.#publish('send', firstQueued, queuedCount - this.pending.queuedCount);
+    return subBatch;
+  }
+
+  /** Resolves `count` consecutive commands. Skips those that are no longer pending. */
+  onResults(first: number, count: number, results: PackedCommands): void {
+    const { pending } = this;
+    if (!spanChannel.hasSubscribers) return pending.resolveRange(first, count, results);
+    // Publish a span before the results of each call, so that a subscriber can match the two.
+    for (let s = first, end = first + count, to; s < end; s = to) {
+      to = pending.isPending(s) ? Math.min(end, pending.ring.callOf(s).to) : s + 1;
+      this.#publish('answer', s, to - s);
+      pending.resolveRange(s, to - s, results, s - first);
+    }
+  }
+
+  #publish(step: 'send' | 'answer', firstSequence: number, count: number): void {
+    const session = sessionIdOf(this.#tag.session);
+    publishSpan(this.#source, { step, commands: { session, firstSequence, count } });
   }
 
   /** The latest deadline in the last sub-batch. */

@@ -39,10 +39,16 @@ function isProgram(file: URL): boolean {
 
 /**
  * Returns a `data:` URL that imports the module `file`. Pass it to `new Worker` instead of `file`,
- * which Node would refuse if the process was started with `--input-type`.
+ * which Node would refuse if the process was started with `--input-type`. On Linux, the thread
+ * also takes `name`, of at most 15 bytes, so that tools such as `top -H` can show it.
  */
-export function workerEntryOf(file: URL): URL {
+export function workerEntryOf(file: URL, name: string): URL {
   checkWorkerModule(file.href);
-  const code = `import ${JSON.stringify(file.href)};`;
-  return new URL(`data:text/javascript,${encodeURIComponent(code)}`);
+  // Ignore errors, because /proc may be missing, and the thread works without a name.
+  const rename = `import { writeFileSync } from 'node:fs';
+    try { writeFileSync('/proc/thread-self/comm', ${JSON.stringify(name)}); } catch {}`;
+  const modules = process.platform === 'linux' ? [moduleOf(rename), file] : [file];
+  return moduleOf(modules.map(({ href }) => `import ${JSON.stringify(href)};`).join(''));
 }
+
+const moduleOf = (code: string): URL => new URL(`data:text/javascript,${encodeURIComponent(code)}`);

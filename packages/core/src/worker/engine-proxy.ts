@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unreachable } from '@rsl/contracts';
 import { stoppedHealth } from '../api/health.ts';
+import { spanChannel } from '../api/spans.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type {
@@ -81,6 +82,7 @@ export class EngineProxy implements Engine {
    */
   #resetCount = 0;
   #isWakeScheduled = false;
+  #wasTracing = false;
   #outcomesSentAtMs = -Infinity;
   #sentCondition: { readonly condition?: object; readonly atMs: number } = { atMs: -Infinity };
   #stopped: { readonly failure: RslError | undefined } | undefined;
@@ -224,6 +226,9 @@ export class EngineProxy implements Engine {
       case 'events':
         for (const event of message.events) this.#onEvent(event);
         return this.#options.send({ kind: 'events-ack' });
+      case 'spans':
+        for (const span of message.spans) spanChannel.publish(span);
+        return;
       case 'call-resolved':
         return this.#takeCall(message.callId)?.resolve(message.result);
       case 'call-rejected':
@@ -266,6 +271,9 @@ export class EngineProxy implements Engine {
     this.#commandFeed.scheduleChecksums();
     this.#executeSlotsAndSendCommands();
     this.#sendConditionIfDue(clock.nowMs());
+    const isTracing = spanChannel.hasSubscribers;
+    if (isTracing || this.#wasTracing) this.#options.send({ kind: 'take-spans', isTracing });
+    this.#wasTracing = isTracing;
     const isDue = clock.nowMs() - this.#outcomesSentAtMs >= recordIntervalMsMin;
     // The engine takes no records before it runs, and a replay may yet be refused.
     const isRunning = this.#stopped === undefined && !application.progress.isVerifyingReplay;

@@ -7,8 +7,9 @@ import type { LogStore } from '../ports/log-store.ts';
 import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { Transport } from '../ports/transport.ts';
 import { EngineWorker } from './engine-worker.ts';
+import { SpanBuffer } from './span-buffer.ts';
 import { transferListOf } from './transfer-list.ts';
-import type { EngineThreadData, MessageToEngine } from './messages.ts';
+import type { EngineThreadData, MessageFromEngine, MessageToEngine } from './messages.ts';
 
 const {
   port: messagePort,
@@ -35,7 +36,13 @@ const worker = new EngineWorker({
     if (response.kind === 'closed') messagePort.close();
   },
 });
-messagePort.on('message', (request: MessageToEngine) => worker.onMessage(request));
+const spanBuffer = new SpanBuffer();
+messagePort.on('message', (request: MessageToEngine) => {
+  if (request.kind !== 'take-spans') return worker.onMessage(request);
+  const spans = spanBuffer.take(request.isTracing);
+  if (spans.length > 0)
+    messagePort.postMessage({ kind: 'spans', spans } satisfies MessageFromEngine);
+});
 // If the state machine's thread exits, no command can execute, so this replica must stop leading.
 messagePort.on('close', () => void worker.close());
 void worker.open();

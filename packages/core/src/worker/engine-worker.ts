@@ -95,7 +95,7 @@ export class EngineWorker {
         send({ kind: 'find-snapshot-slot', group: id });
       });
     this.#context = { group, self, limits, clock, random, logger, findSnapshotSlot };
-    this.#instrumentation = createInstrumentation(data, clock, logger);
+    this.#instrumentation = createInstrumentation(data, clock, logger, { group, replica: self });
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,
@@ -189,6 +189,8 @@ export class EngineWorker {
         // Called only to reset the histograms.
         this.#instrumentation.metrics.snapshot(/* counters */ {}, /* reset */ true);
         return;
+      case 'take-spans':
+        return; // Only a real thread answers this, because it has a channel of its own.
       case 'watch-log':
         return this.#watchLog();
       case 'close':

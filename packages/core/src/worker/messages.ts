@@ -5,6 +5,7 @@
 import type { EngineCalls, HeapNews, ServiceEffect, ServiceInput } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaEvents } from '../api/api.ts';
+import type { SpanMessage } from '../api/spans.ts';
 import type { Condition } from '../codec/status-codec.ts';
 import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
 import type { ResolvedOptions } from '../options/options.ts';
@@ -99,6 +100,8 @@ export type MessageFromEngine =
   /** The snapshot at `slot` is loaded, and the engine continues from the next slot. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
+  /** Answers `take-spans`. */
+  | { readonly kind: 'spans'; readonly spans: readonly SpanMessage[] }
   | { readonly kind: 'call-resolved'; readonly callId: number; readonly result: unknown }
   | { readonly kind: 'call-rejected'; readonly callId: number; readonly error: SerializedError }
   /** The engine has stopped. `error` is undefined if the stop was requested. */
@@ -142,6 +145,8 @@ export type MessageToEngine =
   /** Sent after each change and twice per second, which shows that the thread runs. */
   | { readonly kind: 'condition'; readonly condition: Condition }
   | { readonly kind: 'reset-metrics' }
+  /** Sent on each tick while `rsl:span` has subscribers, and once more afterwards. */
+  | { readonly kind: 'take-spans'; readonly isTracing: boolean }
   /** The replica is closing, so send `log-stalled` if a write to the log hangs. */
   | { readonly kind: 'watch-log' }
   /**

@@ -107,7 +107,8 @@ function requireFactorySpec(option: string, { remote }: Factory<unknown>): Facto
 function createWorker(workerData: EngineThreadData): Worker {
   try {
     const transferList = [workerData.port];
-    return new Worker(workerEntryOf(threadFile), { workerData, transferList, name: 'rsl-engine' });
+    const name = 'rsl-engine';
+    return new Worker(workerEntryOf(threadFile, name), { workerData, transferList, name });
   } catch (error) {
     if (!(error instanceof DOMException) || error.name !== 'DataCloneError') throw error;
     const reason = `the options cannot be cloned for the engine thread: ${error.message}`;

@@ -140,7 +140,7 @@ export class ThreadWriter implements Writer {
     this.#port = port1;
     const workerData = { control: this.#control.buffer, port: port2, durability };
     const options = { workerData, transferList: [port2], name: 'rsl-log-writer' };
-    this.#worker = new threads.Worker(jsRuntime.workerEntryOf(file), options);
+    this.#worker = new threads.Worker(jsRuntime.workerEntryOf(file, options.name), options);
     port1.on('message', (response: WriterResponse | typeof successfulWriteResponse) =>
       this.#onResponse(
         response === successfulWriteResponse ? { kind: 'write', failure: undefined } : response,

@@ -110,7 +110,8 @@ function startWatching(logger: Logger): WatchedThread {
       Reflect.defineProperty(globalThis, Symbol.for(inspectorUrlKey), { value: inspector.url });
     const workerData = { work: thread.work, wasDebugged };
     const options = { workerData, name: 'rsl-watchdog' };
-    new threads.Worker(jsRuntime.workerEntryOf(threadFile), options).on('error', warn).unref();
+    const entry = jsRuntime.workerEntryOf(threadFile, options.name);
+    new threads.Worker(entry, options).on('error', warn).unref();
   } catch (error) {
     warn(error);
   }

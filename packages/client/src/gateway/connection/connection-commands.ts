@@ -1,11 +1,16 @@
 /** The replica's end of one client's commands: proposes them in order, and returns the results. */
 import { isRslError, type RelayOptions, type RslError, sessionLimits } from '@rsl/core';
-import { decodeSubBatch, isLate, lateCallError } from '@rsl/core/internal';
+import { decodeSubBatch, isLate, lateCallError, spanChannel } from '@rsl/core/internal';
 import { frameError } from '@rsl/core/protocol';
 import { type ClientCommands, internalTimeoutMs } from '../../protocol/client-messages.ts';
 import { type Part, partAt } from './command-parts.ts';
 import type { FrameSteps } from './inbox.ts';
-import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
+import {
+  checkSession,
+  clampTimeout,
+  publishSpanSince,
+  type ServedClient,
+} from './served-client.ts';
 
 /** The commands of one frame, whose bytes stay in memory while any part of it is pending. */
 type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number };
@@ -40,6 +45,10 @@ export class ConnectionCommands {
       throw frameError(`${count} commands are more than a session may have in flight`);
     if (header.placement === 'last')
       throw frameError("a client cannot send a command that ends the leader's term");
+    if (spanChannel.hasSubscribers) {
+      const run = { session: id, firstSequence: session.firstSequence, count };
+      publishSpanSince(this.#client, receivedAtMs, { step: 'receive', commands: run });
+    }
     const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
     const isSessionUnknown =
       isAuthenticatedWriter &&

@@ -4,14 +4,24 @@
  * turn, or refused if it has become late by then.
  */
 import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
-import { isLate, lateCallError } from '@rsl/core/internal';
+import { isLate, lateCallError, spanChannel } from '@rsl/core/internal';
 import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
-import { countQueries, decodeQueries, executeQueries } from '../../protocol/query-batch.ts';
+import {
+  countQueries,
+  decodeQueries,
+  executeQueries,
+  requestIdOf,
+} from '../../protocol/query-batch.ts';
 import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
 import type { Queries } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
 import { slowReaderBytes } from './outbox.ts';
-import { checkQueryRole, clampTimeout, type ServedClient } from './served-client.ts';
+import {
+  checkQueryRole,
+  clampTimeout,
+  publishSpanSince,
+  type ServedClient,
+} from './served-client.ts';
 
 type QueriesBody = Extract<RequestBody, { readonly what: 'queries' }>;
 
@@ -59,6 +69,11 @@ export class ConnectionQueries {
       failure = { error };
     }
     if (signal.aborted) return;
+    if (spanChannel.hasSubscribers)
+      publishSpanSince(this.#client, receivedAtMs, {
+        step: 'barrier',
+        request: requestIdOf(request),
+      });
     this.#ready.push({
       bytes,
       number,
@@ -173,6 +188,8 @@ export class ConnectionQueries {
     try {
       if (failure !== undefined) throw failure.error;
       const bytes = this.#execute(request, startMs);
+      if (spanChannel.hasSubscribers)
+        publishSpanSince(this.#client, startMs, { step: 'query', request: requestIdOf(request) });
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;
       replies.send({ kind: 'response', number, slot, bytes, isQueryBatch: true });

@@ -1,6 +1,6 @@
 /** A client that has logged in, and the checks that the handlers of its messages share. */
-import { RslError } from '@rsl/core';
-import { checkRole } from '@rsl/core/internal';
+import { RslError, type Span } from '@rsl/core';
+import { checkRole, publishSpan } from '@rsl/core/internal';
 import type { Principal } from '../access/access-control.ts';
 import type { ConnectionLoad } from './connection-load.ts';
 import type { GatewayContext } from './gateway-context.ts';
@@ -45,6 +45,12 @@ export function checkQueryRole({ context, principal }: ServedClient, query: Uint
     access.logIfDenied(error, connection.remote, principal);
     throw error;
   }
+}
+
+/** Publishes a span from `startMs` until now. Call it only if `spanChannel` has subscribers. */
+export function publishSpanSince({ context }: ServedClient, startMs: number, span: Span): void {
+  const durationMs = context.share.requests.clock.nowMs() - startMs;
+  publishSpan({ group: context.group, replica: context.replica.id }, span, durationMs);
 }
 
 const timeoutMsMax = 2 ** 31 - 1;
