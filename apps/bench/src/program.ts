@@ -206,8 +206,6 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
     const name = option.attributeName();
     if (isGiven(name) && !typedApiOptions.has(name)) reject(`--${option.name()}`);
   }
-  if (flags.store === 'memory' && flags.isolation === 'thread')
-    reject('--store memory with --isolation thread');
   // A caller must complete its order, which would prolong a run at a fixed rate.
   if (flags.rate !== undefined && isOrderLoad(flags.load))
     reject(`--rate with --load ${flags.load}`);

@@ -5,11 +5,12 @@ import { mean, roundTo, sum } from '../math.ts';
 import type { Probe } from '../processes/probe.ts';
 import type { Measurement } from '../workload.ts';
 import { type CallPath, pathOf, SpanIndex } from './call-paths.ts';
+import { spanClockMs } from './recorder.ts';
 
 /** A longer run could exceed the number of spans that a process keeps. */
 const tracedMsMax = 3_000;
-/** The calls that began before the recording lack spans, so the sample must not start with it. */
 const warmUpMsMax = 500;
+const warmUpsMax = 10;
 
 export interface StageStats {
   readonly name: string;
@@ -46,7 +47,13 @@ export async function traceRun(
   measure: (ms: number) => Promise<Measurement>,
 ): Promise<Trace> {
   await Promise.all(processes.map(({ probe }) => probe.beginRecording()));
-  const warmUp = await measure(Math.min(ms, warmUpMsMax));
+  const beganMs = spanClockMs();
+  // The calls that began before the recording lack spans, so warm up until a later one has ended.
+  const warmUps: Measurement[] = [];
+  const hasLaterCall = ({ sample }: Measurement) =>
+    sample?.calls.some((call) => call.startMs > beganMs);
+  while (warmUps.length < warmUpsMax && !warmUps.some(hasLaterCall))
+    warmUps.push(await measure(Math.min(ms, warmUpMsMax)));
   const run = await measure(Math.min(ms, tracedMsMax));
   const spans = (await Promise.all(processes.map(({ probe }) => probe.endRecording()))).flat();
   const index = new SpanIndex(spans);
@@ -61,7 +68,7 @@ export async function traceRun(
     incompleteCount: calls.length - paths.length,
     commandsPerBatch: commandsPerBatchOf(spans),
   };
-  return { breakdown, paths, index, measurements: [warmUp, run] };
+  return { breakdown, paths, index, measurements: [...warmUps, run] };
 }
 
 /** The calls of one load all have the same stages. */

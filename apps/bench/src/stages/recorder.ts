@@ -76,9 +76,12 @@ export async function endRecording(): Promise<SpanMessage[]> {
   return spans;
 }
 
+/** Reads the clock of the spans. */
+export const spanClockMs = (): number => Number(process.hrtime.bigint()) / 1e6;
+
 /** Returns what to add to `performance.now()` to get the time on the clock of the spans. */
 function measureClockOffsetMs(): number {
-  const read = (): number => -performance.now() + Number(process.hrtime.bigint()) / 1e6;
+  const read = (): number => -performance.now() + spanClockMs();
   // A pause between the two readings can only raise the difference.
   return Math.min(...Array.from({ length: 10 }, read));
 }

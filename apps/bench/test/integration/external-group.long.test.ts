@@ -39,6 +39,8 @@ test.each(['--in-flight 64', '--reads linearizable', '--reads at-least', '--rate
     expect(summary).toMatchObject({ errors: 0, baseline: [] });
     expect(summary).not.toHaveProperty('baselineRatio');
     expect(summary.commandsPerSecond).toBeGreaterThan(0);
+    const stages = summary.breakdown.stages.map(({ name }) => name);
+    expect(stages).toEqual(["client's queue", 'network and group', 'result handling']);
     expect(await client.query(['DBSIZE'])).toBe(1);
     expect(await client.query(['GET', 'greeting'])).toBe('hello');
   },

@@ -20,7 +20,7 @@ async function renderPage(file: string): Promise<{ page: string; messages: strin
   return { page: stdout, messages: stderr.split('\n').filter((line) => /CONSOLE/.test(line)) };
 }
 
-test('the report is self-contained and draws three charts', async (context) => {
+test('the report is self-contained and draws four charts', async (context) => {
   const browser = await run('chromium', ['--version']).catch(() => undefined);
   if (browser === undefined) context.skip('chromium is not installed');
   const file = join(folder, 'report.html');
@@ -32,6 +32,7 @@ test('the report is self-contained and draws three charts', async (context) => {
   for (const chart of ['curve', 'percentiles', 'timeline']) {
     expect(page).toMatch(new RegExp(`<div id="${chart}"><div[^>]*class="uplot`));
   }
+  expect(page).toMatch(/<div id="stages"><svg[^]*>admission and batching</);
   expect(page).toContain(`${summary.commandsPerSecond.toLocaleString('en')} commands/s`);
   // The page loads no external resources.
   expect(page).not.toMatch(/(src|href)=/);

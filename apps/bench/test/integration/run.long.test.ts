@@ -1,5 +1,8 @@
 /** Runs the built program on small workloads, in which every command must succeed. */
-import { expect, test } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import type { WorkloadSummary } from '../../src/summary.ts';
 import { parseLastJsonLine, quickRunFlags, runBench, runBenchForJson } from './program.ts';
 
@@ -15,8 +18,33 @@ test('measures three replicas with file logs in a closed loop', async () => {
   expect(summary.baseline.every(({ commandsPerSecond }) => commandsPerSecond > 0)).toBe(true);
   const { clientCpuUs, followerCpuUs, leaderCpuUs } = summary;
   for (const us of [leaderCpuUs, followerCpuUs, clientCpuUs]) expect(us).toBeGreaterThan(0);
-  expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 120_000);
+
+test.each(['--in-flight 1', '--preset peak', '--in-flight 64 --isolation thread'])(
+  'the stages add up to the mean latency, and are written to the trace: %s',
+  async (flags) => {
+    const folder = mkdtempSync(join(tmpdir(), 'rsl-trace-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'trace.json');
+    const { breakdown, threadCores } = await measure(
+      ...flags.split(' '),
+      '--seconds',
+      '1',
+      '--trace',
+      file,
+    );
+    expect(breakdown.stages).toHaveLength(9);
+    expect(Math.abs(breakdown.sumUs / breakdown.latencyMeanUs - 1)).toBeLessThan(0.1);
+    expect(readFileSync(file, 'utf8')).toContain(`"name":"followers' round trip"`);
+    const engine = flags.endsWith('thread') ? ['engine'] : [];
+    const threads =
+      process.platform === 'linux'
+        ? ['V8 and libuv', ...engine, 'log-writer', 'main']
+        : ['all threads'];
+    expect(Object.keys(threadCores['leader'] ?? {}).toSorted()).toEqual(threads);
+  },
+  120_000,
+);
 
 test('measures one in-memory replica at a fixed rate', async () => {
   const summary = await measure('--replicas', '1', '--store', 'memory', '--rate', '2000');
@@ -64,7 +92,8 @@ test.each(isLong ? ['linearizable', 'at-least', 'local'] : ['linearizable'])(
     const summary = await measure('--store', 'memory', '--reads', level, '--in-flight', '300');
     expect(summary.errors).toBe(0);
     expect(summary.commandsPerSecond).toBeGreaterThan(0);
-    expect(summary.leader?.batchCommands.count).toBe(0);
+    expect(summary.breakdown.commandsPerBatch).toBeUndefined();
+    expect(summary.breakdown.stages.map(({ name }) => name)).toContain('read barrier');
   },
   60_000,
 );

@@ -139,8 +139,7 @@ async function assemble<C, R>(
     const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
     const configChange = (opened.configChange = options.configChange?.openService(context));
     const position = await openPosition(stateMachine);
-    const source = { group: context.group, replica: context.self };
-    const instrumentation = createInstrumentation(resolved, clock, logger, source);
+    const instrumentation = createInstrumentation(resolved, clock, logger, context);
     const applicationOptions = {
       ...context,
       ...host.log,

@@ -95,7 +95,7 @@ export class EngineWorker {
         send({ kind: 'find-snapshot-slot', group: id });
       });
     this.#context = { group, self, limits, clock, random, logger, findSnapshotSlot };
-    this.#instrumentation = createInstrumentation(data, clock, logger, { group, replica: self });
+    this.#instrumentation = createInstrumentation(data, clock, logger, data);
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,

@@ -4,6 +4,7 @@ import { bytesOf, Cluster, clusterMode, peerAddressOf, until } from '@rsl/fixtur
 import { expect, onTestFinished, test } from 'vitest';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { ReplicaDiagnostics } from '../../src/api/diagnostics.ts';
+import type { SpanMessage } from '../../src/api/spans.ts';
 
 function record(name: string): object[] {
   const messages: object[] = [];
@@ -35,6 +36,22 @@ test.each([false, true])('publishes the life of a replica (worker: %s)', async (
   expect(leadership.slice(-2)).toMatchObject([{ state: 'leading' }, { state: 'recovered' }]);
   expect(memberships).toMatchObject([{ ...source, membership: { number: 1 } }]);
   expect(stops).toEqual([{ ...source, error: undefined }]);
+});
+
+test.each([false, true])('publishes the spans of a slot once (worker: %s)', async (useWorker) => {
+  clusterMode.useWorker = useWorker;
+  const cluster = await new Cluster({ replicas: 1 }).createGroup();
+  onTestFinished(() => cluster.close());
+  const spans = record('rsl:span') as SpanMessage[];
+  await cluster.replica(1).propose(bytesOf('a'));
+  const slot = cluster.replica(1).executedThrough;
+  const isOfSlot = (span: SpanMessage): boolean =>
+    'slots' in span ? span.slots.includes(slot) : 'slot' in span && span.slot === slot;
+  expect(spans.filter(isOfSlot)).toMatchObject([
+    { ...source, step: 'append' },
+    { ...source, step: 'decide' },
+    { ...source, step: 'execute', calls: 1, runs: [] },
+  ]);
 });
 
 test('publishes an alarm when the first side raises it and when the last side ends it', () => {

@@ -14,4 +14,5 @@ test('measures NVM logs in a directory that is treated as persistent memory', as
   expect(summary.workload.store).toBe('nvm');
   expect(summary.errors).toBe(0);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
+  expect(summary.breakdown.completeCount).toBeGreaterThan(0);
 }, 120_000);
