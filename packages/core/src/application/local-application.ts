@@ -445,13 +445,12 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   #onException(error: unknown, code: string, { live, slot }: SlotContext): void {
     const { clock, logger } = this.#options;
-    this.#counts.commandExceptions += 1;
+    const total = (this.#counts.commandExceptions += 1);
     const named = error instanceof CommandExceptionError ? error : undefined;
     const command = named?.command;
     if (!live || !this.#exceptionLogLimit.tryLog(command, clock.nowMs())) return;
     // Log the exception itself if it has a stack, because few loggers follow `cause`.
     const err = isNativeError(named?.cause) ? named.cause : error;
-    const total = this.#counts.commandExceptions;
     logger.warn({ command, slot, code, err, total }, 'a command failed with an exception');
   }
 
