@@ -39,15 +39,17 @@ function isProgram(file: URL): boolean {
 
 /**
  * Returns a `data:` URL that imports the module `file`. Pass it to `new Worker` instead of `file`,
- * which Node would refuse if the process was started with `--input-type`. On Linux, the thread
- * also takes `name`, of at most 15 bytes, so that tools such as `top -H` can show it.
+ * which Node would refuse if the process was started with `--input-type`. With Node on Linux, the
+ * thread also takes `name`, of at most 15 bytes, so that tools such as `top -H` can show it.
  */
 export function workerEntryOf(file: URL, name: string): URL {
   checkWorkerModule(file.href);
   // Ignore errors, because /proc may be missing, and the thread works without a name.
   const rename = `import { writeFileSync } from 'node:fs';
     try { writeFileSync('/proc/thread-self/comm', ${JSON.stringify(name)}); } catch {}`;
-  const modules = process.platform === 'linux' ? [moduleOf(rename), file] : [file];
+  const { bun, deno } = process.versions;
+  const canRename = process.platform === 'linux' && (bun ?? deno) === undefined;
+  const modules = canRename ? [moduleOf(rename), file] : [file];
   return moduleOf(modules.map(({ href }) => `import ${JSON.stringify(href)};`).join(''));
 }
 
