@@ -139,7 +139,7 @@ async function assemble<C, R>(
     const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
     const configChange = (opened.configChange = options.configChange?.openService(context));
     const position = await openPosition(stateMachine);
-    const instrumentation = createInstrumentation(resolved, clock, logger);
+    const instrumentation = createInstrumentation(resolved, clock, logger, context);
     const applicationOptions = {
       ...context,
       ...host.log,
