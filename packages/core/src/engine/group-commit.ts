@@ -82,9 +82,9 @@ export class GroupCommit {
     return this.#waiting.length === 0 && this.#callbacks.length === 0 && this.pendingBytes === 0;
   }
 
-  /** True if a message, such as a 2b, waits for an append that has not started. */
-  get hasWaitingMessages(): boolean {
-    return (this.#waiting.at(-1)?.sends.length ?? 0) > 0;
+  /** True if the next append starts with a vote. */
+  get hasWaitingVote(): boolean {
+    return this.#waiting[0]?.records[0]?.kind === 'vote';
   }
 
   /** Queues records that are written atomically, and messages to send once they are durable. */

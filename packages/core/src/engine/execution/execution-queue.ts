@@ -59,15 +59,9 @@ export class ExecutionQueue implements Component {
     this.#sliceStartMs = undefined;
   }
 
-  /** A full log completes no write until a snapshot frees space, which may need the held slots. */
   onTick(): void {
     this.#heldFrom = 0;
   }
-
-  readonly #onVoteSent = (): void => {
-    this.#heldFrom = 0;
-    this.#deps.inbox.scheduleTurn();
-  };
 
   onSnapshotInstalled(slot: Slot): void {
     this.#waiting.removeThrough(slot);
@@ -76,10 +70,7 @@ export class ExecutionQueue implements Component {
   /** `stepMs` is the time of the protocol's step that has decided the slot. */
   add(slot: Slot, value: Value, stepMs: number): void {
     const { application, groupCommit } = this.#deps;
-    if (this.#heldFrom === 0 && groupCommit.hasWaitingMessages && !application.awaitsDecisions) {
-      this.#heldFrom = slot;
-      groupCommit.whenDurable(this.#onVoteSent);
-    }
+    if (this.#heldFrom === 0 && groupCommit.hasWaitingVote) this.#heldFrom = slot;
     if (this.isIdle && this.#tryStart(slot, stepMs)) application.execute(slot, value);
     else this.#waiting.add(slot, value);
   }
@@ -103,7 +94,7 @@ export class ExecutionQueue implements Component {
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (this.#heldFrom !== 0 && slot >= this.#heldFrom) return false;
+    if (this.#heldFrom !== 0 && slot >= this.#heldFrom && !application.awaitsDecisions) return false;
     if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
       inbox.scheduleTurn();
       return false;
