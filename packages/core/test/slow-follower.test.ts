@@ -62,9 +62,10 @@ test('a slow leader stops proposing until its execution has caught up', async ()
 
 test('a follower that is far behind counts as voting, but is not chosen to lead', async () => {
   const { fast, group, leader, slow, slowIds } = await start();
+  const judge = () => leader.status().health.members.find(({ id }) => id === slow.id);
+  await until('the first report of a write', () => judge()?.isVoting === true);
   slowIds.add(slow.id);
   await proposeAll(leader, commands(1_000));
-  const judge = () => leader.status().health.members.find(({ id }) => id === slow.id);
   await until('the lag shows', () => judge()?.problem !== undefined);
   expect(judge()).toMatchObject({ isVoting: true, problem: expect.stringContaining('10 s') });
   expect(await leader.canStop(fast.id)).toMatchObject({ canStop: true });

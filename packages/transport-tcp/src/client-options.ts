@@ -1,7 +1,7 @@
 /** Options for both ends of a client connection, and their validation. */
 import { type Clock, defaultLimits, type Logger } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
-import { envelopeBytes, internalPeeringOptions, parseNumericOptions } from '@rsl/peering';
+import { envelopeBytes, parseNumericOptions } from '@rsl/peering';
 import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
 /** Options shared by {@link tcpListener} and {@link tcpConnector}. */
@@ -89,8 +89,10 @@ export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSe
 
 function internalOptions(options: TcpClientOptions | null, limits: ClientTransportLimits) {
   const frameBytesMax = options?.frameBytesMax ?? limits.frameBytesMax;
+  const deadAfterMs = options?.deadAfterMs ?? connectorRanges.deadAfterMs.default;
   return {
-    pingIntervalMs: internalPeeringOptions(options ?? {}).pingIntervalMs,
+    // Longer than between replicas, because a replica may have thousands of idle clients.
+    pingIntervalMs: Math.min(2_000, Math.ceil(deadAfterMs / 3)),
     // The queue must hold at least one maximum-size frame plus its header.
     sendQueueBytesMax: Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes),
   };

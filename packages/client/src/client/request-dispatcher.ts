@@ -35,7 +35,7 @@ import type {
   WatchRequest,
   Welcome,
 } from '../protocol/client-messages.ts';
-import { internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
+import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import { CallPacing } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
@@ -113,7 +113,11 @@ export class RequestDispatcher<C, R> {
     const allowedMs = Math.max(1_000, options.ttlMs / 2);
     const responseTimeoutMsMin = Math.min(timings.responseTimeoutMsMin, allowedMs);
     this.#responseTimeout = new ResponseTimeout({ ...timings, responseTimeoutMsMin });
-    this.#confirmationTimeout = new ResponseTimeout(timings);
+    // On average, the next confirmation is not even due for half of its interval.
+    this.#confirmationTimeout = new ResponseTimeout({
+      ...timings,
+      responseTimeoutMsMin: timings.responseTimeoutMsMin + confirmIntervalMs / 2,
+    });
     this.#watches = new RemoteWatches(limits);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const onQueued = (): void => this.#scheduleSend();

@@ -42,7 +42,9 @@ export class ResponseTimeout {
   onConnected(roundTripMs: number, queryTimeoutMs = 0): void {
     // The shortest timeout already allows for the default.
     const extraMs = queryTimeoutMs - defaultQueryTimeoutMs;
-    this.#queryMs = extraMs > 0 ? defaultClientTimings.responseTimeoutMsMin + extraMs : 0;
+    const { responseTimeoutMsMin } = this.#timings;
+    const shortestMs = Math.max(responseTimeoutMsMin, defaultClientTimings.responseTimeoutMsMin);
+    this.#queryMs = extraMs > 0 ? shortestMs + extraMs : 0;
     this.#roundTripMs = roundTripMs;
     this.#wasIdle = false;
   }

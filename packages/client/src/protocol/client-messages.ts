@@ -34,7 +34,7 @@ export const internalTimeoutMs = 10_000;
 /** How often a client sends a `ping` while it waits for the replica. */
 export const pingIntervalMs = 400;
 /** How often a replica with watches confirms, through a quorum, that its state is current. */
-export const confirmIntervalMs = 500;
+export const confirmIntervalMs = 1_000;
 /** The maximum size of a command's result, which may arrive in several frames. */
 export const resultBytesMax = 256 * 1024 * 1024;
 

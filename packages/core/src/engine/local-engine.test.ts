@@ -363,21 +363,21 @@ test('on low disk space, a leader rejects commands and a follower drops values (
 });
 
 test.each([
-  ['its vote is durable', (log: SlowLog) => log.release(), 1],
-  ['the next tick, if the log is stuck', () => {}, defaultTimings.tickMs],
-])('a follower executes the slot that a 2a announces only after %s', async (_, end, waitMs) => {
-  const { engine, log, protocol, receive, world } = await setUp();
+  ['at its next tick', false],
+  ['at once if a caller waits', true],
+])('a follower executes the slot that a 2a announces %s', async (_, isCallerWaiting) => {
+  const { application, engine, log, protocol, receive, world } = await setUp();
   const vote = { kind: 'vote', slot: 2, vote: { ballot, value } } as const;
-  const reply = { to: 2, message: { kind: '2b', ballot, through: 2, payload: 0n } } as const;
   protocol.effects = [
-    { kind: 'persist', records: [vote], then: [reply] },
+    { kind: 'persist', records: [vote], then: [] },
     { kind: 'execute', slot: 1, value: sealBatch(0, ballot, []) },
   ];
+  if (isCallerWaiting) application.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
+  // A full log completes no write until a snapshot frees space, which may need this slot.
   log.isHolding = true;
   await receive(phase2a(2));
-  expect([log.trace, engine.executedThrough]).toEqual([['append vote'], 0]);
-  end(log);
-  await world.run(world.nowMs + waitMs);
+  expect([log.trace, engine.executedThrough]).toEqual([['append vote'], Number(isCallerWaiting)]);
+  await world.run(world.nowMs + defaultTimings.tickMs);
   expect(engine.executedThrough).toBe(1);
 });
 

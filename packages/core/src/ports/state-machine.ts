@@ -187,7 +187,7 @@ export interface StateMachine {
   /**
    * Set this to true while local clients, such as subscribers, wait for the effects of other
    * clients' commands. A follower then executes each slot as soon as possible. A follower on which
-   * nobody is waiting may execute a slot up to about `heartbeatMs` late. Default: false.
+   * nobody is waiting may execute a slot up to `heartbeatMs` and a tick late. Default: false.
    */
   readonly hasWaitingClients?: boolean;
   /**

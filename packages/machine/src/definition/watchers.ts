@@ -122,7 +122,7 @@ export class Watchers {
 
   #expire({ intervalMs, timeoutError }: Confirmation): void {
     // A watcher's timeout starts when the next confirmation is overdue.
-    const overdueAtMs = this.#confirmedAtMs + 2 * intervalMs;
+    const overdueAtMs = this.#confirmedAtMs + 1.5 * intervalMs;
     const runningMs = this.#runningMs();
     if (runningMs <= overdueAtMs) return;
     let error: Error | undefined;

@@ -55,7 +55,7 @@ export function createClientConnectionContext<Settings extends HandshakeContext[
 ): ConnectionContext & { readonly settings: Settings } {
   const flusher = new Flusher(clock, (run) => realTimers.nextTick(run));
   const shortestMs = Math.min(settings.pingIntervalMs, settings.handshakeTimeoutMs);
-  const time = new PauseTolerantClock(clock, Math.max(tickMs, Math.floor(shortestMs / 5)));
+  const time = new PauseTolerantClock(clock, Math.max(tickMs, Math.floor(shortestMs / 6)));
   return { ...createConnectionContext(settings, clock, logger), flusher, time };
 }
 

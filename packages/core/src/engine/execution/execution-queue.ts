@@ -3,8 +3,9 @@
  * engine's event loop). The other slots wait, so that heartbeats and votes get through meanwhile.
  * Any number of slots may wait, so a replica keeps voting however far its execution is behind.
  *
- * A follower usually learns of a decision from the next 2a. Unless a local caller is waiting, it
- * sends its vote on that 2a first, and executes afterwards, while the leader executes too.
+ * Under load, a follower learns of each decision from the next 2a. Unless a local caller waits, it
+ * executes those slots together at its next tick. Its votes then need not wait for them, and
+ * several slots in a row take much less CPU time than one at each wakeup.
  */
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
@@ -27,7 +28,7 @@ export class ExecutionQueue implements Component {
   readonly #waiting: WaitingSlots;
   /** When this turn started its first slot. */
   #sliceStartMs: number | undefined;
-  /** The first slot that waits for a vote to be sent, or 0. */
+  /** The first slot that waits for the next tick, or 0. */
   #heldFrom: Slot = 0;
 
   constructor(deps: ExecutionQueueDeps) {
@@ -70,7 +71,10 @@ export class ExecutionQueue implements Component {
   /** `stepMs` is the time of the protocol's step that has decided the slot. */
   add(slot: Slot, value: Value, stepMs: number): void {
     const { application, groupCommit } = this.#deps;
-    if (this.#heldFrom === 0 && groupCommit.hasWaitingVote) this.#heldFrom = slot;
+    if (!this.#waiting.hasRoomFor(value)) {
+      this.#heldFrom = 0;
+      this.executeWaiting();
+    } else if (this.#heldFrom === 0 && groupCommit.hasWaitingVote) this.#heldFrom = slot;
     if (this.isIdle && this.#tryStart(slot, stepMs)) application.execute(slot, value);
     else this.#waiting.add(slot, value);
   }
@@ -94,7 +98,8 @@ export class ExecutionQueue implements Component {
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (this.#heldFrom !== 0 && slot >= this.#heldFrom && !application.awaitsDecisions) return false;
+    if (this.#heldFrom !== 0 && slot >= this.#heldFrom && !application.awaitsDecisions)
+      return false;
     if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
       inbox.scheduleTurn();
       return false;

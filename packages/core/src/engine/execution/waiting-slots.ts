@@ -51,6 +51,11 @@ export class WaitingSlots {
     return this.#firstSlot;
   }
 
+  /** False if adding `value` would push an older one out of memory. */
+  hasRoomFor({ bytes }: Value): boolean {
+    return this.#newest.bytes + bytes.length <= this.#options.limits.cacheBytesMax;
+  }
+
   add(slot: Slot, value: Value): void {
     if (this.count === 0) this.#restartAfter(slot - 1);
     requires(() => slot === this.#lastSlot + 1, 'waiting-1: slots are added in order (P7)');
