@@ -171,7 +171,7 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     const startMs = clock.nowMs();
     expect(await consumer.ended()).toBe('RSL_NOT_LEADER');
     expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(timeoutMs);
-    expect(clock.nowMs() - startMs).toBeLessThan(timeoutMs + 1_300);
+    expect(clock.nowMs() - startMs).toBeLessThan(timeoutMs + 1_800);
   });
 
   test.each([

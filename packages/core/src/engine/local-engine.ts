@@ -202,12 +202,13 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
   #proposeAndAnnounce(protocol: Protocol): void {
-    const { backpressure, batcher, logSpace, outcomeWriter } = this.#components;
+    const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#components;
     const { view } = protocol;
     if (!backpressure.pausesProposals && !logSpace.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
+    if (awaitsDecisions) executionQueue.release();
     const maySubscribe = awaitsDecisions && view.role !== 'phase2';
     if (view.needsTurnEnd === true || maySubscribe || isClosing)
       this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });

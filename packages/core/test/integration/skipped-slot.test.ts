@@ -229,8 +229,9 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
 
   test('no member confirms if all were killed just after they executed the slot', async () => {
     await proposeAll(cluster.replica(leader), ['harmless']);
-    await waitForSameSlot();
-    cluster.skip = [cluster.replica(leader).status().executedThrough];
+    const slot = cluster.replica(leader).executedThrough;
+    await Promise.all(cluster.ids.map((id) => cluster.replica(id).barrier({ atLeast: slot })));
+    cluster.skip = [slot];
     await Promise.all(cluster.ids.map(kill));
     await restart();
     await wait(5_000);

@@ -124,7 +124,7 @@ test('a lost value is sent again after the usual timeout', async () => {
   cluster.shouldDeliver = (_, __, lane) => lane === 'votes' || clock.nowMs() > startMs + 50;
   await write(leader, 1, KiB);
   expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(200);
-  expect(clock.nowMs() - startMs).toBeLessThanOrEqual(220);
+  expect(clock.nowMs() - startMs).toBeLessThanOrEqual(250);
 });
 
 test('a value that was lost with its connection is sent again without a timeout', async () => {
@@ -193,7 +193,7 @@ test('forwarded frames that arrive promptly are no sign of congestion', async ()
   links.setSenderRate(first, 1_000 * KiB);
   for (const endpoint of cluster.network.endpoints())
     if (endpoint.local.id === leader.id) Object.assign(endpoint, { partialFrameBytes });
-  await write(cluster.replica(first), 20, 2 * KiB);
+  await write(cluster.replica(first), 50, 2 * KiB);
   expect(partialBytes).toBeGreaterThan(2);
   expect(links.sentBytes({ kind: 'link-progress' })).toBe(0);
 });

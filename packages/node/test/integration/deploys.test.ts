@@ -125,6 +125,9 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
       const group = await createGroup('doubling');
       await group.restart(1, 'negating');
       await group.restart(2, 'negating');
+      // The loop below lets almost no time pass, so it could not wait for an election.
+      await group.member(1).queries['log']?.();
+      await group.member(1).replica.transferLeadership(1);
       const { charge } =
         origin === 'local' ? group.member(1).commands : group.connect([1]).commands;
       await charge?.(1);

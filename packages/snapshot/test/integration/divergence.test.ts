@@ -65,6 +65,19 @@ const alarmsOf = (id: number): string => {
 
 const isStopped = (id: number): boolean => group.replica(id).status().state === 'stopped';
 
+async function wait(ms: number): Promise<void> {
+  const endMs = clock.nowMs() + ms;
+  await until(`${ms} ms pass`, () => clock.nowMs() >= endMs);
+}
+
+/** In a burst, a follower skips the saves and digests that fall due while it computes another. */
+async function proposeSlowly(count: number): Promise<void> {
+  for (let i = 0; i < count; i += 1) {
+    await group.proposeCommands(1);
+    await wait(10);
+  }
+}
+
 /** Collects the `diverged` events of all replicas. Call before starting them. */
 function collectDivergences(): DivergedEvent[] {
   const events: DivergedEvent[] = [];
@@ -85,7 +98,7 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
   let reason: string | undefined;
   diverging.on('stopped', ({ error }) => (reason = error?.code));
   await Promise.race([
-    group.proposeCommands(200),
+    proposeSlowly(200),
     until('replica 3 stops', () => reason !== undefined),
   ]);
   expect(reason).toBe('RSL_DIVERGED');
@@ -158,7 +171,7 @@ test('with onDiverged set to warn, a diverged replica reports it and continues',
   group = new Group({ snapshots: { ...options, onDiverged: 'warn' }, machine });
   const events = collectDivergences();
   await group.createGroup();
-  await group.proposeCommands(60);
+  await proposeSlowly(60);
   await until('the divergence is reported', () =>
     events.some(({ verdict }) => verdict === 'this-replica'),
   );
@@ -166,11 +179,6 @@ test('with onDiverged set to warn, a diverged replica reports it and continues',
   expect(group.replica(3).status().state).not.toBe('stopped');
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
 });
-
-async function wait(ms: number): Promise<void> {
-  const endMs = clock.nowMs() + ms;
-  await until(`${ms} ms pass`, () => clock.nowMs() >= endMs);
-}
 
 test('quarantines the snapshots if the results of commands differ from a quorum', async () => {
   let isFaulty = false;
@@ -185,7 +193,7 @@ test('quarantines the snapshots if the results of commands differ from a quorum'
     snapshots: { ...options, compareEverySlots: 0 },
     machine,
   }).createGroup();
-  await group.proposeCommands(50);
+  await proposeSlowly(50);
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
   isFaulty = true;
   await group.proposeCommands(1);

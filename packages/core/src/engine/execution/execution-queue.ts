@@ -61,6 +61,11 @@ export class ExecutionQueue implements Component {
   }
 
   onTick(): void {
+    this.release();
+  }
+
+  /** Lets the slots that wait for the next tick execute now. */
+  release(): void {
     this.#heldFrom = 0;
   }
 
@@ -72,7 +77,7 @@ export class ExecutionQueue implements Component {
   add(slot: Slot, value: Value, stepMs: number): void {
     const { application, groupCommit } = this.#deps;
     if (!this.#waiting.hasRoomFor(value)) {
-      this.#heldFrom = 0;
+      this.release();
       this.executeWaiting();
     } else if (this.#heldFrom === 0 && groupCommit.hasWaitingVote) this.#heldFrom = slot;
     if (this.isIdle && this.#tryStart(slot, stepMs)) application.execute(slot, value);
@@ -98,8 +103,7 @@ export class ExecutionQueue implements Component {
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (this.#heldFrom !== 0 && slot >= this.#heldFrom && !application.awaitsDecisions)
-      return false;
+    if (this.#heldFrom !== 0 && slot >= this.#heldFrom) return false;
     if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
       inbox.scheduleTurn();
       return false;

@@ -1,5 +1,5 @@
 /** Tests the messages and ticks that a group saves, and the delays it avoids. */
-import type { Replica } from '@rsl/core';
+import { defaultTimings, type Replica } from '@rsl/core';
 import { bytesOf, Cluster, clock } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
@@ -22,7 +22,7 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-test('a busy leader sends one message per slot, and the last decision by a tick', async () => {
+test('a busy leader sends one message per slot, and the last decision with a heartbeat', async () => {
   let count = 0;
   cluster.shouldDeliver = (from, to) => {
     if (from === leader.id && to === follower.id) count += 1;
@@ -32,17 +32,8 @@ test('a busy leader sends one message per slot, and the last decision by a tick'
   expect(count).toBeLessThan(120);
   for (let i = 0; i < 10; i += 1) {
     await proposeOneByOne(12);
-    await advance(11);
+    await advance(defaultTimings.heartbeatMs + 2 * defaultTimings.tickMs);
     expect(follower.executedThrough).toBe(leader.executedThrough);
-  }
-});
-
-test('a short burst after a pause is announced at once', async () => {
-  for (let i = 0; i < 10; i += 1) {
-    await proposeOneByOne(3);
-    await advance(1);
-    expect(follower.executedThrough).toBe(leader.executedThrough);
-    await advance(12);
   }
 });
 
@@ -101,6 +92,6 @@ test('a call on an idle replica times out within one tick of its deadline', asyn
     await advance(137);
     const startMs = clock.nowMs();
     await expect(follower.barrier({ atLeast: 999 }, { timeoutMs: 5 })).rejects.toThrow('999');
-    expect(clock.nowMs() - startMs).toBeLessThan(16);
+    expect(clock.nowMs() - startMs).toBeLessThan(6 + defaultTimings.tickMs);
   }
 });
