@@ -12,7 +12,7 @@ export const peeringRanges = {
 export const internalPeeringOptions = ({ deadAfterMs = Infinity }: { deadAfterMs?: number }) => ({
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. */
   handshakesMax: 64,
-  /** A connection is pinged after this much silence. */
+  /** Each end of a connection writes at least this often. */
   pingIntervalMs: Math.min(1_000, Math.ceil(deadAfterMs / 3)),
   /**
    * If a second process claims a connected peer's ID, the peer is pinged. Unless it answers within

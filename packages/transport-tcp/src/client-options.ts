@@ -91,8 +91,8 @@ function internalOptions(options: TcpClientOptions | null, limits: ClientTranspo
   const frameBytesMax = options?.frameBytesMax ?? limits.frameBytesMax;
   const deadAfterMs = options?.deadAfterMs ?? connectorRanges.deadAfterMs.default;
   return {
-    // Longer than between replicas, because a replica may have thousands of idle clients.
-    pingIntervalMs: Math.min(2_000, Math.ceil(deadAfterMs / 3)),
+    // Watches are confirmed every second, so a client that watches needs no further keepalive.
+    pingIntervalMs: Math.min(1_250, Math.ceil(deadAfterMs / 3)),
     // The queue must hold at least one maximum-size frame plus its header.
     sendQueueBytesMax: Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes),
   };

@@ -91,6 +91,8 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
 
   #dial(connection: TcpClientConnection, target: DialTarget, events: DialEvents): void {
     const { context, limits } = this;
+    // Catch up on the time without ticks, which would otherwise count toward this dial's timeout.
+    if (this.#stopTicking === undefined) context.time.tick();
     this.#stopTicking ??= this.#clock.everyMs(context.time.tickMs, () => this.#tick());
     this.#dialing.set(connection, events);
     context.counters.increment('dials');

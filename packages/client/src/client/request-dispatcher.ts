@@ -113,7 +113,7 @@ export class RequestDispatcher<C, R> {
     const allowedMs = Math.max(1_000, options.ttlMs / 2);
     const responseTimeoutMsMin = Math.min(timings.responseTimeoutMsMin, allowedMs);
     this.#responseTimeout = new ResponseTimeout({ ...timings, responseTimeoutMsMin });
-    // On average, the next confirmation is not even due for half of its interval.
+    // Wait longer for a confirmation than for a response, because it is sent only now and then.
     this.#confirmationTimeout = new ResponseTimeout({
       ...timings,
       responseTimeoutMsMin: timings.responseTimeoutMsMin + confirmIntervalMs / 2,

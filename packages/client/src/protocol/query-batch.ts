@@ -168,6 +168,6 @@ class ResponseBuilder {
   }
 }
 
-/** Identifies a request in spans. Its number alone does not, because every client counts from 1. */
+/** Names a request in spans. Two clients share a name if their number and queries are equal. */
 export const requestIdOf = ({ bytes, number }: { bytes: Uint8Array; number: number }): string =>
   `${number}.${crc32(bytes)}`;

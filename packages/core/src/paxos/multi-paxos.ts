@@ -22,7 +22,7 @@ import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
 import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
-import { DecisionSubscription } from './learning/decision-notices.ts';
+import { DecisionSubscription } from './learning/decision-subscription.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { ElectionHold } from './links/election-hold.ts';
 import { electionTimeoutOf, voteTimeoutOf } from './links/timeouts.ts';

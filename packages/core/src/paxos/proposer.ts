@@ -14,7 +14,7 @@ import { Candidacy } from './election/candidacy.ts';
 import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
-import { subscriptionMs } from './learning/decision-notices.ts';
+import { subscriptionMs } from './learning/decision-subscription.ts';
 import { SlotQueue } from './learning/slot-queue.ts';
 import { electionTimeoutOf, stallTimeoutOf } from './links/timeouts.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';

@@ -15,8 +15,8 @@ export class SpanBuffer {
 
   /** Returns the spans since the last call, and goes on collecting if `isTracing`. */
   take(isTracing: boolean): SpanMessage[] {
-    if (!isTracing) spanChannel.unsubscribe(this.#add);
-    else if (!spanChannel.hasSubscribers) spanChannel.subscribe(this.#add);
+    spanChannel.unsubscribe(this.#add);
+    if (isTracing) spanChannel.subscribe(this.#add);
     return this.#spans.splice(0);
   }
 }

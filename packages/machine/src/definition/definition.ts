@@ -313,7 +313,7 @@ export type CommandCalls<C, V> = {
  *
  * - the errors of the query, including an ApplicationError.
  * - RSL_ABORTED if `signal` aborts.
- * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus 1.5 s, no quorum has confirmed
+ * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus 2 s, no quorum has confirmed
  *   that the last result is current. A client tries other nodes during that time.
  * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
  * - RSL_TIME_LIMIT if an evaluation takes longer than `queryTimeoutMs`.

@@ -121,8 +121,9 @@ export class Watchers {
   }
 
   #expire({ intervalMs, timeoutError }: Confirmation): void {
-    // A watcher's timeout starts when the next confirmation is overdue.
-    const overdueAtMs = this.#confirmedAtMs + 1.5 * intervalMs;
+    // A watcher's timeout starts after two intervals. A result that keeps changing can be that old,
+    // because it counts as current only from the confirmation before its last evaluation.
+    const overdueAtMs = this.#confirmedAtMs + 2 * intervalMs;
     const runningMs = this.#runningMs();
     if (runningMs <= overdueAtMs) return;
     let error: Error | undefined;

@@ -22,6 +22,10 @@ export interface ConnectionContext {
   readonly sockets: OpenSockets;
 }
 
+/** Ticks also end graceful closes, and check the size of TLS handshakes. */
+const clientTickMsMax = 100;
+const ticksPerTimeoutMin = 10;
+
 /** The maximum number of distinct warnings that `untrustedPeerLog` writes in ten seconds. */
 const untrustedPeerLogKeysMax = 32;
 
@@ -55,7 +59,8 @@ export function createClientConnectionContext<Settings extends HandshakeContext[
 ): ConnectionContext & { readonly settings: Settings } {
   const flusher = new Flusher(clock, (run) => realTimers.nextTick(run));
   const shortestMs = Math.min(settings.pingIntervalMs, settings.handshakeTimeoutMs);
-  const time = new PauseTolerantClock(clock, Math.max(tickMs, Math.floor(shortestMs / 6)));
+  const periodMs = Math.min(clientTickMsMax, Math.floor(shortestMs / ticksPerTimeoutMin));
+  const time = new PauseTolerantClock(clock, Math.max(tickMs, periodMs));
   return { ...createConnectionContext(settings, clock, logger), flusher, time };
 }
 

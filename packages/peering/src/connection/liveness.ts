@@ -1,11 +1,14 @@
 /** Detects a dead peer on one connection, using pings and an inactivity timeout. */
 
 export interface LivenessSettings {
-  /** Each end writes at least this often. An end whose write is overdue by half is pinged. */
+  /** Each end writes at least this often, if only a keepalive. */
   readonly pingIntervalMs: number;
   /** A connection that is silent for this long is closed. */
   readonly deadAfterMs: number;
 }
+
+/** A ping follows this many intervals of silence, so that the peer's keepalive makes it needless. */
+const silentIntervalsMax = 1.5;
 
 export class LivenessMonitor {
   readonly #settings: LivenessSettings;
@@ -50,7 +53,7 @@ export class LivenessMonitor {
     if (nowMs - this.#lastActivityMs >= deadAfterMs)
       return { dead: `silent for ${deadAfterMs} ms` };
     const quietMs = nowMs - Math.max(this.#lastActivityMs, this.#lastPingMs);
-    return quietMs >= 1.5 * this.#settings.pingIntervalMs ? 'ping' : 'alive';
+    return quietMs >= silentIntervalsMax * this.#settings.pingIntervalMs ? 'ping' : 'alive';
   }
 
   /** Returns the number for the ping that the caller is about to send. */

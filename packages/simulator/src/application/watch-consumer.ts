@@ -40,7 +40,7 @@ interface OpenWatch {
 
 const tickMs = 250;
 /** A watch's timeout starts this long after a confirmation; see `Watch`. */
-const confirmationLifeMs = 1_500;
+const confirmationLifeMs = 2_000;
 const watchesMax = 2;
 const commonErrorCodes = ['RSL_NOT_LEADER', 'RSL_OVERLOADED'];
 

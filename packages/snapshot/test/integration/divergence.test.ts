@@ -97,10 +97,7 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
   const diverging = group.replica(3);
   let reason: string | undefined;
   diverging.on('stopped', ({ error }) => (reason = error?.code));
-  await Promise.race([
-    proposeSlowly(200),
-    until('replica 3 stops', () => reason !== undefined),
-  ]);
+  await Promise.race([proposeSlowly(200), until('replica 3 stops', () => reason !== undefined)]);
   expect(reason).toBe('RSL_DIVERGED');
   expect(events.find(({ verdict }) => verdict === 'this-replica')?.others).toEqual([1, 2]);
   expect(events.filter(({ slot }) => slot < divergesAt)).toEqual([]);

@@ -242,7 +242,7 @@ export class ConnectionWatches {
       if (!(error instanceof RangeError)) throw error;
       return this.#onTooLarge(changes, error);
     }
-    this.#maySend = changes.length === 0;
+    this.#maySend = changes.length === 0; // The client does not answer a mere confirmation.
     this.#isConfirmed = false;
     this.#currentAtMs = currentAtMs;
     this.#forgetUncopied();

@@ -28,8 +28,8 @@ export class ExecutionQueue implements Component {
   readonly #waiting: WaitingSlots;
   /** When this turn started its first slot. */
   #sliceStartMs: number | undefined;
-  /** The first slot that waits for the next tick, or 0. */
-  #heldFrom: Slot = 0;
+  /** The first slot that waits for the next tick, if any does. */
+  #heldFrom: Slot | undefined;
 
   constructor(deps: ExecutionQueueDeps) {
     this.#deps = deps;
@@ -66,7 +66,7 @@ export class ExecutionQueue implements Component {
 
   /** Lets the slots that wait for the next tick execute now. */
   release(): void {
-    this.#heldFrom = 0;
+    this.#heldFrom = undefined;
   }
 
   onSnapshotInstalled(slot: Slot): void {
@@ -76,10 +76,13 @@ export class ExecutionQueue implements Component {
   /** `stepMs` is the time of the protocol's step that has decided the slot. */
   add(slot: Slot, value: Value, stepMs: number): void {
     const { application, groupCommit } = this.#deps;
+    // If this turn is about to append a vote, hold the slot, so that it does not delay that vote.
+    if (groupCommit.hasWaitingVote) this.#heldFrom ??= slot;
     if (!this.#waiting.hasRoomFor(value)) {
+      // Execute now, because the held values would have to be read back from the log.
       this.release();
       this.executeWaiting();
-    } else if (this.#heldFrom === 0 && groupCommit.hasWaitingVote) this.#heldFrom = slot;
+    }
     if (this.isIdle && this.#tryStart(slot, stepMs)) application.execute(slot, value);
     else this.#waiting.add(slot, value);
   }
@@ -99,11 +102,11 @@ export class ExecutionQueue implements Component {
     }
   }
 
-  /** Returns whether `slot` may execute now. If not, a turn follows once it may. */
+  /** Returns whether `slot` may execute now. If not, a turn or a tick follows once it may. */
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (this.#heldFrom !== 0 && slot >= this.#heldFrom) return false;
+    if (this.#heldFrom !== undefined && slot >= this.#heldFrom) return false;
     if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
       inbox.scheduleTurn();
       return false;

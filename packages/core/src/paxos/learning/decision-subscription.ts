@@ -1,8 +1,8 @@
 /**
- * Determines when the leader sends a `decided` message (a *notice*). The next 2a or heartbeat
- * announces a decision at no extra cost, so only subscribed followers get a notice. A follower
- * subscribes while a local caller waits for a slot to execute. None of this affects safety, and a
- * lost message only causes a delay. See docs/decisions/0066.
+ * Asks the leader for a `decided` message after each decision. Otherwise a follower learns of it
+ * from the next 2a or heartbeat, which costs nothing extra. A follower subscribes while a local
+ * caller waits for a slot to execute. None of this affects safety, and a lost message only causes
+ * a delay. See docs/decisions/0066.
  */
 import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
 import type { Outbox } from '../outbox.ts';

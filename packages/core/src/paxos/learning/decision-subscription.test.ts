@@ -1,7 +1,7 @@
 /** Tests when followers subscribe to decisions. */
 import { expect, test } from 'vitest';
 import { Outbox } from '../outbox.ts';
-import { DecisionSubscription } from './decision-notices.ts';
+import { DecisionSubscription } from './decision-subscription.ts';
 
 test('a follower renews its subscription four times a second, and at once in a new ballot', () => {
   const subscription = new DecisionSubscription();
