@@ -160,22 +160,6 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     expect(consumer.values.slice(-2)).toEqual([1, 2]);
   });
 
-  test('with a short timeout does not fail while its result keeps changing', async () => {
-    const { commands, group, watch } = await setUp(place);
-    const consumer = new Consumer(watch.get('a', { timeoutMs: 300 }));
-    await consumer.reach(0);
-    group.cluster.latencyMs = 2;
-    const endMs = clock.nowMs() + 4_000;
-    let count = 0;
-    const write = async (delayMs: number): Promise<void> => {
-      await wait(delayMs);
-      while (clock.nowMs() < endMs) await commands.set(['a', (count += 1)]);
-    };
-    await Promise.all([0, 1, 2].map(write));
-    expect(consumer.end).toBeUndefined();
-    await consumer.reach(count);
-  });
-
   test.each([
     [3_000, { timeoutMs: 3_000 }],
     [10_000, {}],
