@@ -53,7 +53,7 @@ export class FollowerProgress implements FollowerView {
   executedThrough: Slot = 0;
   /** The highest slot announced as decided in any message to the follower. */
   announcedThrough: Slot = 0;
-  /** Defined while the follower is told of each decision at once. The first later tick clears it. */
+  /** Defined while the follower is told of each decision at once. A later tick clears it. */
   subscribedUntilMs: number | undefined;
   isDiskFull = false;
   /** What the follower has reported about its fitness to be the next leader. */

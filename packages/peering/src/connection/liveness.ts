@@ -7,7 +7,7 @@ export interface LivenessSettings {
   readonly deadAfterMs: number;
 }
 
-/** A ping follows this many intervals of silence, so that the peer's keepalive makes it needless. */
+/** A ping follows this many intervals of silence, so that the peer's keepalive comes first. */
 const silentIntervalsMax = 1.5;
 
 export class LivenessMonitor {

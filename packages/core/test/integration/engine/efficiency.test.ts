@@ -22,7 +22,7 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-test('a busy leader sends one message per slot, and the last decision with a heartbeat', async () => {
+test('a busy leader sends one message per slot, and a heartbeat tells the rest', async () => {
   let count = 0;
   cluster.shouldDeliver = (from, to) => {
     if (from === leader.id && to === follower.id) count += 1;
