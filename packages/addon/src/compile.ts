@@ -1,4 +1,9 @@
-/** Runs the C++ compiler and turns its failures into actionable errors. */
+/**
+ * Runs the C++ compiler and turns its failures into actionable errors.
+ *
+ * The build is one compiler call, because node-gyp needs Python and downloads headers. The C++
+ * library is linked dynamically, because static linking would raise the required version of glibc.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,9 @@
-/** CRC-32, with a table-driven fast path for short inputs. */
+/**
+ * CRC-32, with a table-driven fast path for short inputs.
+ *
+ * This is zlib's CRC-32 and not the usual CRC-32C, because Node has no native CRC-32C. That would
+ * take either slow JavaScript or an addon.
+ */
 import { crc32 as zlibCrc32 } from 'node:zlib';
 
 /** Up to this size, computing in JavaScript is faster than calling zlib. */

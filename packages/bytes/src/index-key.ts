@@ -4,6 +4,8 @@
  * - numbers and bigints;
  * - strings such as "65536", whose hash is their value in some versions of Node, such as 20.19;
  * - very long strings, whose hash is their length.
+ *
+ * Every Map or Set whose keys a client can choose must use `indexKeyOf` or `SeededMap`.
  */
 import { createHash, randomFillSync } from 'node:crypto';
 

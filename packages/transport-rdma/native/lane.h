@@ -1,6 +1,9 @@
 // A lane is one RDMA connection: a queue pair with registered send and receive buffers, called
 // slots. Credit-based flow control guarantees that the receiver has a slot posted for every
 // message.
+//
+// Messages are two-sided sends, whose arrival Node's event loop can wait for. One-sided writes
+// would need polling, and a follower's CPU has to check each proposal and store its vote anyway.
 #pragma once
 
 #include <algorithm>

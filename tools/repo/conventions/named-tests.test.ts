@@ -1,10 +1,14 @@
-/** Checks that every row of the lists of features and of promises names a test that exists. */
+/** Checks that every row of the list of Azure RSL's features names a test that exists. */
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
 import * as source from './source-files.ts';
 
-const testsIn = (page: string, text: string): { title: string; file: string }[] =>
+const page = 'docs/reference/azure-rsl.md';
+const header = '| Azure RSL ';
+const rowsMin = 50;
+
+const testsIn = (text: string): { title: string; file: string }[] =>
   [...text.matchAll(/\[([^\]]+)\]\(([^)]+\.test\.ts)\)/g)].map(([, title = '', link = '']) => ({
     title,
     file: join(dirname(page), link),
@@ -26,21 +30,18 @@ const titlesIn = (file: string): string[] =>
     return isTest && title !== undefined && ts.isStringLiteralLike(title) ? [title.text] : [];
   });
 
-describe.each([
-  { page: 'docs/reference/azure-rsl.md', header: '| Azure RSL ', rowsMin: 50 },
-  { page: 'docs/internals/promises.md', header: '| Promise ', rowsMin: 25 },
-])('$page', ({ header, page, rowsMin }) => {
+describe(page, () => {
   const [text = ''] = source.read(page).split('## Not applicable');
   const rows = text.split('\n').filter((line) => line.startsWith('| ') && !line.startsWith(header));
 
   test('every row names a test', () => {
     expect(rows.length).toBeGreaterThan(rowsMin);
-    expect(rows.filter((row) => testsIn(page, row).length === 0)).toEqual([]);
+    expect(rows.filter((row) => testsIn(row).length === 0)).toEqual([]);
   });
 
   test('every named test exists', () => {
     const files = new Set(source.allFiles());
-    const tests = testsIn(page, text);
+    const tests = testsIn(text);
     const existing = [...new Set(tests.map(({ file }) => file))].filter((file) => files.has(file));
     const titles = new Map(existing.map((file) => [file, titlesIn(file)]));
     expect(tests.filter(({ file, title }) => !titles.get(file)?.includes(title))).toEqual([]);

@@ -2,6 +2,8 @@
  * Replicates how many subscribers this server has for each pub/sub topic (channel or pattern). The
  * replicated counts expire unless they are updated regularly. The registrar proposes one numbered
  * update at a time, and retries it until it gets a reply or times out.
+ *
+ * An update holds absolute counts, so it is safe to resend one whose outcome is unknown.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';

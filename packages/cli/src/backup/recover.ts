@@ -1,4 +1,9 @@
-/** `rsl recover`: creates a new group from a surviving replica after a majority is lost. */
+/**
+ * `rsl recover`: creates a new group from a surviving replica after a majority is lost.
+ *
+ * The group must be a new one. Shrinking the old group's quorum could produce two disjoint
+ * majorities with the same group ID.
+ */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';

@@ -78,7 +78,10 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
    * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
    * nor heartbeats. The worker must then be able to recreate the log and transport factories from
-   * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
+   * their `remote` field, which `fileLog` and `tcp` set.
+   *
+   * With `thread`, `status()` can be 20 ms old, and the protocol's metrics 200 ms. A command counts
+   * as sent once the worker has it, so a timeout is more often RSL_OUTCOME_UNKNOWN.
    */
   readonly isolation?: 'inline' | 'thread';
   /** Pass `processHeap()` to refuse commands with RSL_HEAP_FULL before a voter's heap runs out. */

@@ -1,9 +1,10 @@
 /**
- * Lets an idle group *quiesce*: stop its heartbeats, ticks and timers (docs/decisions/0021). The
- * leader sends `quiesce` to every connected member. A follower acknowledges and quiesces once it is
- * idle and has executed every decided slot. The leader quiesces when all have acknowledged. From
- * then on, only the transport detects failures: a replica wakes whenever one of its connections
- * goes up or down.
+ * Lets an idle group *quiesce*: stop its heartbeats, ticks and timers.
+ *
+ * The leader sends `quiesce` to every connected member. A follower acknowledges and quiesces once
+ * it is idle and has executed every decided slot. The leader quiesces when all have acknowledged.
+ * From then on, only the transport detects failures: a replica wakes whenever one of its
+ * connections goes up or down.
  *
  * Quiescence cannot affect safety, because a quiescent replica still handles every message as
  * usual. A follower that wakes notifies the leader, which at once sends a heartbeat to wake the

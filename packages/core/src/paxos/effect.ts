@@ -21,7 +21,8 @@ export interface Send<M> {
 export type Effect =
   /**
    * Append `records`, if any. When they and all earlier records are durable, send the messages in
-   * `then`.
+   * `then`. The records of one effect are written atomically. The effects that survive a crash are
+   * a prefix of those requested.
    */
   | {
       readonly kind: 'persist';

@@ -173,7 +173,10 @@ export interface TimeoutNow {
   readonly isOperatorChoice?: true;
 }
 
-/** Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. */
+/**
+ * Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. A member
+ * that is told to campaign sends this instead of a 1a, because only the leader can end its lease.
+ */
 export interface TransferRequest {
   readonly kind: 'transfer-request';
   readonly ballot: Ballot;

@@ -30,6 +30,9 @@ export function valueKindOf(value: Value): ValueKind {
   return first === batchKindByte ? 'batch' : first === stopKindByte ? 'stop' : 'no-op';
 }
 
-/** True if two values have the same length and checksum. The bytes are not compared. */
+/**
+ * True if two values have the same length and checksum. The bytes are not compared, so different
+ * values of one length pass as equal with a probability of 2^-32.
+ */
 export const sameValue = (a: Value, b: Value): boolean =>
   a === b || (a.bytes.length === b.bytes.length && a.checksum === b.checksum);

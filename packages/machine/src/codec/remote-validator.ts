@@ -1,6 +1,9 @@
 /**
  * Validates a remote client's commands before they enter the log. A command is encoded again only
  * if a schema has changed an argument, or if a call was removed from a multicall.
+ *
+ * A refused call is replaced with its error code, and the rest of its multicall enters the log. If
+ * the client had to resend those calls one by one, later calls could overtake them.
  */
 import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';

@@ -1,8 +1,7 @@
 /**
  * Proposes a burst of calls as *multicalls*: commands that hold many calls. The overhead of
  * MessagePack encoding, of the proposal queue and of a session is then paid once per multicall.
- * Each call still has its own validation, timeout, signal, context, result and error. See
- * docs/decisions/0046.
+ * Each call still has its own validation, timeout, signal, context, result and error.
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */

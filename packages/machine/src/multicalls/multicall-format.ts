@@ -1,6 +1,6 @@
 /**
  * The format of a *multicall*: one command that holds many calls. It is a list of their arguments,
- * each labeled with the name of its command; see value-lists.ts. See docs/decisions/0046.
+ * each labeled with the name of its command; see value-lists.ts.
  */
 import { endOfScalar, firstTokenAt, packTokens, unsignedAt } from '../values/tokens.ts';
 import { type LabeledValues, readValueList, runPrefixTokens } from './value-lists.ts';

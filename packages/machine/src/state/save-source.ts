@@ -2,6 +2,9 @@
  * Presents a state as it was when a save began. The save is written in steps, and between those,
  * commands change the cells in place. Before its first change, a cell that a save may still need is
  * therefore copied.
+ *
+ * Encoding the cell at that moment would be simpler. But shared objects would then be numbered
+ * according to the commands that ran during the save, so equal states could have different bytes.
  */
 import type { Heap } from '@rsl/core';
 import { Contents, readContents, withHoles } from '../values/contents.ts';

@@ -6,7 +6,7 @@
  * - Its depth, its number of tokens and the length of its property names are limited.
  *
  * The writer and the reader apply the same limits. They decide which commands in a log execute, so
- * they are part of the format. See docs/decisions/0045.
+ * they are part of the format.
  */
 
 /** With deeper nesting, a recursive handler might overflow the stack on only some replicas. */

@@ -69,6 +69,7 @@ export function bytesMaxOfToken(token: unknown): number {
   return typeof token === 'object' ? 5 + (token as Uint8Array).length : 9;
 }
 
+// Disable msgpackr's records, which would make a value's bytes depend on earlier values.
 const packr = new Packr({ useRecords: false });
 
 /**

@@ -1,4 +1,9 @@
-/** Backups, for `RslNode.backup` and `rsl backup`: saves a current snapshot, and copies it. */
+/**
+ * Backups, for `RslNode.backup` and `rsl backup`: saves a current snapshot, and copies it.
+ *
+ * A backup begins with a linearizable read. A node that is cut off from its group would otherwise
+ * supply the same old state every time.
+ */
 import fs from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { describeValue } from '@rsl/client/internal';

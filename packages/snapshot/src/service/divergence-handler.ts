@@ -23,6 +23,9 @@ export class DivergenceHandler {
   /**
    * The error to report while this replica's state may be wrong, that is, while members disagree on
    * the state digest or on the checksums of executed slots.
+   *
+   * The replica then serves no snapshot, because a peer that loaded it could form a quorum with the
+   * wrong state. Nor does it save one, which would delete the older snapshots and truncate the log.
    */
   get error(): RslError | undefined {
     return this.#unconfirmedStateError ?? this.#context.replica.divergence();

@@ -162,7 +162,10 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot' };
   }
 
-  /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
+  /**
+   * Loads a snapshot into the state machine. With 'verify', checks its integrity first, in a
+   * separate pass, because a load that fails halfway stops the replica.
+   */
   async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
     checkLayoutIsKnown(meta);

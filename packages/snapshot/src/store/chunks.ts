@@ -1,4 +1,9 @@
-/** Reads and writes the chunks of a snapshot file, with optional compression. */
+/**
+ * Reads and writes the chunks of a snapshot file, with optional compression.
+ *
+ * Sizes, offsets and digests refer to the uncompressed content. The output of zlib varies between
+ * versions, so a digest of compressed bytes could differ between replicas with the same state.
+ */
 import { promisify } from 'node:util';
 import zlib from 'node:zlib';
 import type { OpenFile } from './file-system.ts';

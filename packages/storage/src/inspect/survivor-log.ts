@@ -1,4 +1,9 @@
-/** Reads a surviving member's log for disaster recovery, treating its last votes as decided. */
+/**
+ * Reads a surviving member's log for disaster recovery, treating its last votes as decided.
+ *
+ * A vote may be for a command that was acknowledged, so omitting it could lose that command. If the
+ * command was never decided, executing it is harmless, because its caller knows no outcome.
+ */
 import type { Slot } from '@rsl/core';
 import {
   checkOptionNames,

@@ -11,7 +11,7 @@
  *   exceeds an equal share accepts no new work until its pending work is done. Once the room is
  *   exceeded, connections are closed.
  *
- * docs/internals/client-costs.md lists everything that is charged.
+ * A feature that keeps memory for a client must charge this budget, and not add a limit of its own.
  */
 import { type Clock, type Heap, OverloadedError, processHeap, readProcessLimits } from '@rsl/core';
 import { slotResultBytesMaxOf } from '@rsl/core/internal';

@@ -1,8 +1,7 @@
 /**
  * Keeps the results of all watched queries on one replica current, for local and remote watchers.
  * Equal queries share one *entry*, which is evaluated again after a slot has written something that
- * it read. The hub reads the state only after a read barrier, like any query. See
- * docs/decisions/0068-watches.md.
+ * it read. The hub reads the state only after a read barrier, like any query.
  */
 import { type Clock, type Logger, type Replica, RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';

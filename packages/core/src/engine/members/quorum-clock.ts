@@ -6,6 +6,9 @@
  * algorithm). If the reply says 1,000 and the round trip took 20 ms, the peer's time is now between
  * 1,000 and 1,020. After another 500 ms on the local monotonic clock, it is between 1,500 and
  * 1,520.
+ *
+ * Only an operator can move replicated time back. An automatic reset would let a majority of slow
+ * clocks do so unnoticed.
  */
 import type { StatusRequestId } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';

@@ -1,4 +1,9 @@
-/** A set of slots, stored as ranges, so that its memory use depends only on the number of gaps. */
+/**
+ * A set of slots, stored as ranges, so that its memory use depends only on the number of gaps.
+ *
+ * A promise reports its backlog as such ranges, and must not report the gaps as decided. A slot in
+ * a gap may survive only as another member's vote, which the next leader must propose again.
+ */
 import type { Slot } from '../slot.ts';
 
 /** The slots from `from` to `through`, inclusive. */
