@@ -1,9 +1,9 @@
 /** Property test of reconfiguration under crashes, partitions, packet loss and lost stores. */
 import fc from 'fast-check';
 import { test, vi } from 'vitest';
-import { MembershipChange } from '../../../src/protocol/membership-change.ts';
-import { Scenario, type ScenarioAction } from '../../protocol/scenario.ts';
-import { check } from '../../protocol/safety-checker.ts';
+import { MembershipChange } from '../../src/protocol/membership-change.ts';
+import { Scenario, type ScenarioAction } from './scenario.ts';
+import { check } from './safety-checker.ts';
 
 const id = fc.integer({ min: 1, max: 7 });
 const change = fc.record({

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CatchUpScheduler } from '../../../src/paxos/learning/catch-up-scheduler.ts';
-import { DecidedThroughWriter } from '../../../src/paxos/learning/decided-through-writer.ts';
-import { Executor } from '../../../src/paxos/executor.ts';
-import { memberOf } from '../../../src/paxos/membership.ts';
-import { Outbox } from '../../../src/paxos/outbox.ts';
-import type { Slot } from '../../../src/paxos/slot.ts';
-import { ValueCache } from '../../../src/paxos/learning/value-cache.ts';
-import { batch, group, learnReply, member, recordsOf, settingsOf } from '../../paxos/fixture.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
+import { CatchUpScheduler } from '../../src/paxos/learning/catch-up-scheduler.ts';
+import { DecidedThroughWriter } from '../../src/paxos/learning/decided-through-writer.ts';
+import { Executor } from '../../src/paxos/executor.ts';
+import { memberOf } from '../../src/paxos/membership.ts';
+import { Outbox } from '../../src/paxos/outbox.ts';
+import type { Slot } from '../../src/paxos/slot.ts';
+import { ValueCache } from '../../src/paxos/learning/value-cache.ts';
+import { batch, group, learnReply, member, recordsOf, settingsOf } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 test(
   'the cache holds the newest values that fit, and always at least the newest',

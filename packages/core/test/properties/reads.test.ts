@@ -1,12 +1,12 @@
 /** Checks that reads are linearizable, on the leader's side and on the requesting replica. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LeaderReads } from '../../../src/paxos/reads/leader-reads.ts';
-import { Outbox } from '../../../src/paxos/outbox.ts';
-import { Quorum } from '../../../src/paxos/quorum.ts';
-import { PendingReads } from '../../../src/paxos/reads/pending-reads.ts';
-import { ballot, group } from '../../paxos/fixture.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
+import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';
+import { Outbox } from '../../src/paxos/outbox.ts';
+import { Quorum } from '../../src/paxos/quorum.ts';
+import { PendingReads } from '../../src/paxos/reads/pending-reads.ts';
+import { ballot, group } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const members = 5;
 const literal = <K extends string>(kind: K) => fc.constant(kind);

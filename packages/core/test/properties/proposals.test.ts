@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ResultListener } from '../../../src/api/api.ts';
-import { checkSubBatch } from '../../../src/codec/sub-batch.ts';
-import type { RslError } from '../../../src/errors/errors.ts';
-import { deadlineError, ProposalQueue } from '../../../src/proposals/proposal-queue.ts';
-import { defaultLimits } from '../../../src/limits.ts';
-import { ballot } from '../../paxos/fixture.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
+import type { ResultListener } from '../../src/api/api.ts';
+import { checkSubBatch } from '../../src/codec/sub-batch.ts';
+import type { RslError } from '../../src/errors/errors.ts';
+import { deadlineError, ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { defaultLimits } from '../../src/limits.ts';
+import { ballot } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const limits = {
   ...defaultLimits,

@@ -6,10 +6,10 @@ import {
   arbitraryActions,
   ActionRunner,
   type ActionProfile,
-} from '../../properties/actions.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
-import { ModelCluster } from '../../properties/model-cluster.ts';
-import type { SettingsOverrides } from '../../paxos/fixture.ts';
+} from './actions.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
+import { ModelCluster } from './model-cluster.ts';
+import type { SettingsOverrides } from '../paxos/fixture.ts';
 
 /** Small enough that runs reach every limit. */
 const smallLimits = {
@@ -130,7 +130,7 @@ test(
 test(
   'replicas with leases never disagree or serve a stale read, and make progress',
   () => {
-    // All replicas share one clock here. ../../properties/leases.test.ts covers clock drift.
+    // All replicas share one clock here. leases.test.ts covers clock drift.
     const profile: ActionProfile = { voters: 3, actions: 250, duels: true };
     const withLease = { ...smallLimits, lease: { durationMs: 250, drift: 0.001 } };
     fc.assert(

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import { createFakeSnapshot } from '../../protocol/fake-snapshot-service.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../protocol/property-runs.ts';
-import { type TestNode, TestCluster } from '../../protocol/test-cluster.ts';
+import { createFakeSnapshot } from './fake-snapshot-service.ts';
+import { propertyTimeoutMs, propertyRuns } from './property-runs.ts';
+import { type TestNode, TestCluster } from './test-cluster.ts';
 
 const size = 12_000;
 const options = {

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Ballot, compareBallots } from '../../../src/paxos/ballot.ts';
-import type { Phase1b, SlotReport } from '../../../src/paxos/messages.ts';
-import type { Adoption } from '../../../src/paxos/election/adoption.ts';
-import { Phase1 } from '../../../src/paxos/election/phase1.ts';
-import { Quorum } from '../../../src/paxos/quorum.ts';
-import type { Slot } from '../../../src/paxos/slot.ts';
-import { noOp } from '../../../src/paxos/value.ts';
-import { ballot, batch, group, phase1b } from '../../paxos/fixture.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
+import { type Ballot, compareBallots } from '../../src/paxos/ballot.ts';
+import type { Phase1b, SlotReport } from '../../src/paxos/messages.ts';
+import type { Adoption } from '../../src/paxos/election/adoption.ts';
+import { Phase1 } from '../../src/paxos/election/phase1.ts';
+import { Quorum } from '../../src/paxos/quorum.ts';
+import type { Slot } from '../../src/paxos/slot.ts';
+import { noOp } from '../../src/paxos/value.ts';
+import { ballot, batch, group, phase1b } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const ownBallot = ballot(9, 1);
 const memberCount = 5;

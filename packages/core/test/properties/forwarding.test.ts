@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkSubBatch } from '../../../src/codec/sub-batch.ts';
-import type { ForwardMessage, ForwardAck } from '../../../src/codec/engine-codec.ts';
-import { Forwarder, ForwardQueue } from '../../../src/engine/forwarding.ts';
-import { ProposalQueue } from '../../../src/proposals/proposal-queue.ts';
-import { defaultLimits } from '../../../src/limits.ts';
-import { ballot } from '../../paxos/fixture.ts';
-import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
+import { checkSubBatch } from '../../src/codec/sub-batch.ts';
+import type { ForwardMessage, ForwardAck } from '../../src/codec/engine-codec.ts';
+import { Forwarder, ForwardQueue } from '../../src/engine/forwarding.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { defaultLimits } from '../../src/limits.ts';
+import { ballot } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const limits = {
   ...defaultLimits,
