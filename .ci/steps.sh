@@ -1,4 +1,4 @@
-# Shared by .ci/run and .ci/full: runs steps, then prints a result table and a line of totals.
+# Shared by the tiers in .ci: runs steps, then prints a result table and a line of totals.
 #
 # Every step runs exactly once, even if an earlier one failed. A step that prints
 # "N passed, N failed, N skipped" adds those counts; any other step counts as one test.

@@ -1,4 +1,4 @@
-# Runs the suites that take too long for every push.
+# Runs the checks of safety that take too long for every push.
 name: Nightly
 
 on:
@@ -10,10 +10,10 @@ permissions:
   contents: read
 
 jobs:
-  full:
-    name: test:full
+  nightly:
+    name: test:nightly
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 120
     # The tests mount file systems, create network namespaces and boot Debian's kernel.
     container:
       image: node:24-bookworm
@@ -25,12 +25,12 @@ jobs:
           # With all history and tags, from which the mixed-version test builds the last version.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # Some suites install programs from conda-forge with micromamba.
+      # One test installs other versions of Node from conda-forge with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: npm run test:full
+      - run: npm run test:nightly
 
   soak:
     name: soak test

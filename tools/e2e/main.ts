@@ -24,18 +24,40 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
   windows: ['windows/main.ts', 'the README, the tutorial and rsl-server work under Wine'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
-  nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
-  swap: ['swap/main.ts', 'a running group changes its log and its transport (VM; --no-vm)'],
-  rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
+  nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM)'],
+  swap: ['swap/main.ts', 'a running group changes its log and its transport (VM)'],
+  rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM)'],
   composed: ['composed/main.ts', 'examples/composed works with the NVM log and RDMA (VM)'],
 };
+
+const options = `arguments, with their defaults:
+  torture         --seconds 30, --seed 1, --replicas 3, --build NAME, --snapshot-every-slots 50,
+                  --lease MS:DRIFT, --tls, --no-partitions
+  faults          failover, client-failover, restart, migrate, replace, catch-up, slow-links,
+                  --rounds N, --per-second 2000, --commands 200000, --queue-ms 5000, --tls,
+                  --isolation inline, --election-timeout-ms N
+  bullmq          --jobs 50000, --faults 20, --timeout-ms 10000, --sentinel (Redis instead)
+  bullmq-speed    --rounds 5, --jobs 10000, --adds 50, --workers 2, --concurrency 50
+  mixed-versions  rsl-server, application, --from REVISION
+  soak            --minutes 60, --seed 1, --speed 1, --samples FILE
+  overload        server, library, or a part of a run's name such as node/10x, --seconds 120
+  long-scripts    --rounds 5
+  worst-requests  parts of the requests' names, --heap-mib 0 --heap-mib 128
+  combinations    a part of the combinations' names, --pairs (a sample with every pair)
+  demo            --requests 100000
+  windows         a part of the checks' names
+  power-loss      --rounds 10, --seed 1
+  nvm             --kills 3, --smoke
+  swap            startReplica, startNode, --no-vm
+  rdma            names of tests, --smoke, --all (also the slow tests)
+Suites with speed targets also take --check-speed. See docs/internals/testing.md.`;
 
 const usage = [
   'usage: npm run e2e -- <name> [options]',
   ...Object.entries(suites).map(
     ([suiteName, [, description]]) => `  ${suiteName.padEnd(15)} ${description}`,
   ),
-  'The options are described in docs/internals/torture.md.',
+  options,
 ].join('\n');
 
 // The name is removed from argv so that the suite parses only its own options.

@@ -23,7 +23,7 @@ const usage = `usage: npm run explore -- [<scenario>...] [options]
   --memory-mb <n>  fail if a scenario needs more memory (default: 3072)
 small scenarios:${listNames(smallScenarios)}
 large scenarios:${listNames(largeScenarios)}
-See docs/internals/explorer.md.`;
+See docs/internals/simulator.md.`;
 
 const { values, positionals } = parseCommandLine();
 const memoryMbMax = Number(values['memory-mb']);

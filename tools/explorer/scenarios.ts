@@ -224,7 +224,7 @@ export const smallScenarios: readonly Scenario[] = [
   },
 ];
 
-/** For `npm run test:full`. */
+/** For `npm run test:nightly`. */
 export const largeScenarios: readonly Scenario[] = [
   {
     name: 'every-message',

@@ -7,9 +7,12 @@ import { spawnArguments } from './command-line.mjs';
 import { allFiles, read, root } from './conventions/source-files.ts';
 import { stepsFor } from './scripts.mjs';
 
-test.each(['test', 'test:full', 'e2e', 'check'])('on Windows, %s asks for WSL', (script) => {
-  expect(() => stepsFor(script, [], 'win32')).toThrow(`"npm run ${script}" needs WSL`);
-});
+test.each(['test', 'test:nightly', 'test:publishing', 'e2e', 'check'])(
+  'on Windows, %s asks for WSL',
+  (script) => {
+    expect(() => stepsFor(script, [], 'win32')).toThrow(`"npm run ${script}" needs WSL`);
+  },
+);
 
 test.each(['start', 'build', 'tarballs'])('%s has the same steps on Windows', (script) => {
   expect(stepsFor(script, [], 'win32')).toEqual(stepsFor(script, [], 'linux'));

@@ -1,4 +1,4 @@
-/** `npm run stryker`: mutates the pure protocol code; see docs/internals/mutants.md. */
+/** `npm run stryker`: mutates the pure protocol code; see docs/internals/testing.md. */
 import { fileURLToPath } from 'node:url';
 
 export const folders = [

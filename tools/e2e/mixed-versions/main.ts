@@ -1,6 +1,6 @@
 /**
  * Upgrades a group from an earlier revision to the working tree and back, once with rsl-server and
- * once with an application of the library. See docs/internals/torture.md.
+ * once with an application of the library. See docs/internals/testing.md.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

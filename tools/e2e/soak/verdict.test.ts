@@ -1,4 +1,4 @@
-/** Shows which leaks the soak test finds in an hour, as docs/internals/torture.md lists them. */
+/** Shows which leaks the soak test finds in an hour. */
 import { expect, test } from 'vitest';
 import type { Usage } from './measure.ts';
 import { findStalledActivities, judgeGrowth, type Sample, type Subject } from './verdict.ts';

@@ -1,12 +1,7 @@
 /** Checks safety and eventual progress of a cluster under random interleavings and faults. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  type Action,
-  arbitraryActions,
-  ActionRunner,
-  type ActionProfile,
-} from './actions.ts';
+import { type Action, arbitraryActions, ActionRunner, type ActionProfile } from './actions.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import { ModelCluster } from './model-cluster.ts';
 import type { SettingsOverrides } from '../paxos/fixture.ts';
