@@ -34,7 +34,7 @@ export const headingOf = (listedFile: string): string =>
 export const pages = files.filter(
   (path) =>
     path in renamed ||
-    /^(docs|examples|deploy)\/.*\.md$|^(packages|apps)\/[^/]+\/README\.md$/.test(path),
+    /^(docs|examples|deploy)\/.*\.md$|^(packages|apps)\/[^/]+\/(README|[a-z-]+)\.md$/.test(path),
 );
 
 /** Returns the anchor that GitHub gives a heading, so that one link works in both places. */

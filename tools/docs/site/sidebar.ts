@@ -16,18 +16,13 @@ const sections = {
     concepts/storage concepts/`,
   'Reference: building': `reference/machines guide/slices guide/effects guide/locks guide/queues
     guide/indexes guide/large-state guide/many-groups guide/testing guide/toolchains
-    guide/redis-clients
-    guide/bullmq
-    guide/redis-blocking
-    guide/redis-streams
-    guide/redis-scripts
-    guide/redis-pubsub
     guide/simulation`,
   'Reference: operating': `guide/deployment guide/security security guide/monitoring
-    guide/health guide/dashboard guide/operations guide/backup guide/reconfiguration
+    guide/operations guide/backup guide/reconfiguration
     guide/leadership guide/upgrades guide/performance guide/ deploy/`,
   'Reference: stores and transports': 'guide/custom-adapters guide/nvm guide/rdma',
-  Packages: 'packages/node/index packages/core/index packages/ apps/server/index apps/',
+  Packages: 'packages/node/index packages/core/index packages/ apps/',
+  'Redis server': 'apps/server/index apps/server/clients apps/server/commands',
   Examples: 'examples/index examples/quick-start/index examples/',
   Internals: 'architecture internals/protocol internals/ decisions/index contributing',
 };

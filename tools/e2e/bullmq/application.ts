@@ -1,4 +1,4 @@
-/** A BullMQ application with the settings from docs/guide/bullmq.md: producers and workers. */
+/** A BullMQ application with the settings from apps/server/clients.md: producers and workers. */
 import { EventEmitter } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Job, Queue, Worker } from 'bullmq';

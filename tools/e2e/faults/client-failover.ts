@@ -1,6 +1,6 @@
 /**
  * Kills the server that stock Sentinel and Cluster clients use, and measures how long their writes
- * take to resume. The clients have the settings from docs/guide/redis-clients.md.
+ * take to resume. The clients have the settings from apps/server/clients.md.
  */
 import { Cluster, Redis } from 'ioredis';
 import { createCluster, createSentinel } from 'redis';

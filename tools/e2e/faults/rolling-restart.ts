@@ -62,7 +62,7 @@ async function restart(
   signal: 'SIGTERM' | 'SIGKILL',
   increment: () => Promise<unknown>,
 ): Promise<Load> {
-  // Wait as an operator would before a restart; see docs/guide/health.md.
+  // Wait as an operator would before a restart; see docs/guide/monitoring.md.
   await waitUntil(`a quorum without server ${victim.id}`, async () => {
     const { members } = (await victim.call('node.status')).health;
     return members.some(({ canStop, id }) => id === victim.id && canStop);

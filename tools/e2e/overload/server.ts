@@ -19,7 +19,7 @@ const overloadFactor = 5;
 const connections = 30;
 /** A small heap makes the memory bound small enough for the misbehaving clients to reach it. */
 const heapMiB = 512;
-/** The bound in docs/reference/limits.md, without its allowance per connection. */
+/** The bound in apps/server/README.md, without its allowance per connection. */
 const memoryMiBMax = 1.25 * heapMiB + 600;
 /** Enforced only with --check-speed. */
 const targets = { goodputRatioMin: 0.7, recoveryMsMax: 5_000 };

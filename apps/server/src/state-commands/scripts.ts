@@ -91,7 +91,7 @@ function createEval(
     arity: -3,
     flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
     differenceFromRedis:
-      'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
+      'Work and memory are limited. See [Lua scripts](#lua-scripts).',
     estimate: 'argument-size-only', // A script is charged while it runs.
     execute(keyspace, args, reply) {
       checkStepsLeft(keyspace);

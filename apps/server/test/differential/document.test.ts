@@ -1,13 +1,13 @@
-/** Keeps docs/reference/redis-compatibility.md current. Run it with `-u` to rewrite the page. */
+/** Keeps apps/server/commands.md current. Run it with `-u` to rewrite the page. */
 import { readFileSync } from 'node:fs';
-import { documentPath } from '@rsl/fixtures/paths.ts';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import { findCommand } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
 import { unsupportedReasons } from '../../src/server-commands/unsupported.ts';
 import { useReference } from './reference.ts';
 
 const reference = useReference();
-const path = documentPath('reference/redis-compatibility.md');
+const path = packagePath('@rsl/server', 'commands.md');
 const generated = /(?<=<!-- generated from the command table -->\n)[^]*(?=<!-- end of generated)/;
 
 const titles = {

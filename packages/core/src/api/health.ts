@@ -4,7 +4,7 @@ import type { Alarm } from '../ports/alarm.ts';
 
 /**
  * The health of a group, as far as one replica has evidence of it. A member about which nothing
- * recent is known does not count. See docs/guide/health.md.
+ * recent is known does not count. See docs/guide/monitoring.md.
  */
 export interface GroupHealth {
   /**

@@ -2,7 +2,7 @@
  * Gathers the evidence that members can vote, and turns it into the group's health. Each replica
  * keeps evidence about itself: its last durable write, and the peers to which it has delivered a
  * full-size packet. A leader adds which members fall behind its proposals. Status replies carry the
- * evidence to every member, so a verdict needs no quorum. See docs/guide/health.md.
+ * evidence to every member, so a verdict needs no quorum. See docs/guide/monitoring.md.
  */
 import { type GroupHealth, stoppedHealth, unavailableHealth } from '../../api/health.ts';
 import type { Evidence, Obstacle } from '../../codec/status-codec.ts';
