@@ -90,8 +90,7 @@ function createEval(
     kind: isReadOnly ? 'read-script' : 'write',
     arity: -3,
     flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
-    differenceFromRedis:
-      'Work and memory are limited. See [Lua scripts](#lua-scripts).',
+    differenceFromRedis: 'Work and memory are limited. See [Lua scripts](#lua-scripts).',
     estimate: 'argument-size-only', // A script is charged while it runs.
     execute(keyspace, args, reply) {
       checkStepsLeft(keyspace);

@@ -36,29 +36,22 @@ const groupOf = (name: string): string => reference.grammar[name]?.group ?? name
 const allNames = (): string[] => [...Object.keys(reference.grammar), 'sentinel'].sort();
 const formatNames = (names: readonly string[]): string =>
   names.map((name) => `\`${name.toUpperCase()}\``).join(', ');
-const wrap = (text: string, indent = ''): string =>
-  (text.match(/\S.{0,116}(?= |$)/g) ?? []).join(`\n${indent}`);
+const wrap = (text: string): string => (text.match(/\S.{0,116}(?= |$)/g) ?? []).join('\n  ');
 
-function renderGroup([group, title]: readonly [string, string]): string {
+/** Returns a list with an item for each distinct note, which names the commands that have it. */
+function renderNotes(
+  names: readonly string[],
+  noteOf: (name: string) => string | undefined,
+): string {
+  return [...new Set(names.flatMap((name) => noteOf(name) ?? []))]
+    .map((note) => wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`))
+    .join('\n');
+}
+
+function renderDifferences([group, title]: readonly [string, string]): string[] {
   const names = allNames().filter((name) => groupOf(name) === group);
-  const noteOf = (name: string): string | undefined =>
-    findCommand(name)?.differenceFromRedis ?? unsupportedReasons.get(name);
-  const notes = [...new Set(names.flatMap((name) => noteOf(name) ?? []))].map((note) =>
-    wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`, '  '),
-  );
-  const list = (label: string, some: readonly string[]): string =>
-    some.length === 0 ? '' : wrap(`**${label}:** ${formatNames(some)}`);
-  return [
-    `## ${title}`,
-    list('Supported', names.filter(exists)),
-    list(
-      'Not supported',
-      names.filter((name) => !exists(name)),
-    ),
-    notes.join('\n'),
-  ]
-    .filter((text) => text !== '')
-    .join('\n\n');
+  const notes = renderNotes(names, (name) => findCommand(name)?.differenceFromRedis);
+  return notes === '' ? [] : [`### ${title}`, notes];
 }
 
 test('every command of Redis exists, or is omitted for a stated reason', () => {
@@ -66,10 +59,15 @@ test('every command of Redis exists, or is omitted for a stated reason', () => {
   expect(missing).toEqual([...unsupportedReasons.keys()].sort());
 });
 
-test('the compatibility page lists every command and difference', async () => {
+test('the compatibility page lists every unsupported command and every difference', async () => {
   expect(allNames().filter((name) => !(groupOf(name) in titles))).toEqual([]);
   const text = readFileSync(path, 'utf8');
   expect(text).toMatch(generated);
-  const lists = Object.entries(titles).map(renderGroup).join('\n\n');
+  const lists = [
+    '## Unsupported commands',
+    renderNotes(allNames(), (name) => unsupportedReasons.get(name)),
+    '## Differences by command',
+    ...Object.entries(titles).flatMap(renderDifferences),
+  ].join('\n\n');
   await expect(text.replace(generated, () => `\n${lists}\n\n`)).toMatchFileSnapshot(path);
 });
