@@ -26,8 +26,11 @@ export interface CountedSlots {
   readonly countedSlots: number;
 }
 
-/** About the time that a slot takes without Callgrind. */
-const slotMs = 0.1;
+/**
+ * About the time that a slot takes without Callgrind. Followers execute their slots at each tick,
+ * so the counted slots must last a whole number of ticks. This value has no rounding error.
+ */
+const slotMs = 0.125;
 const startWallMs = 1.7e12;
 const result = new Uint8Array(4);
 
