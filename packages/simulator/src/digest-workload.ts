@@ -8,7 +8,7 @@ import { encodePublication, randomPublication } from './application/publication.
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
-import { largeCommandBytesMax } from './operator/upgrades.ts';
+import { largeCommandBytesMax } from './operator/limit-changes.ts';
 import { commandIdBytes } from './recording-state-machine.ts';
 import { proposeBurst, randomBurst } from './resources/bursts.ts';
 import { encodeInstruction } from './sim-machine.ts';

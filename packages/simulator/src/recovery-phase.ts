@@ -22,7 +22,7 @@ export async function runRecoveryPhase(
   await runUntil('commands to be acknowledged', () => outcomes.acknowledged >= target);
   await awaitCatchUp(group);
   await faults.clock.recover(runUntil);
-  await operator.upgrades.recover(runUntil);
+  await operator.versions.recover(runUntil);
   await testRollback(group);
   await operator.recover();
   await awaitProgressOfMembers(group, random);

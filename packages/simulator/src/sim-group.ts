@@ -353,7 +353,7 @@ export class SimGroup {
       return this.faults.carelessDeploy.handleMismatch(process, error as ReplayMismatchError);
     if (error.code !== 'RSL_INCOMPATIBLE') return process.isExpected(error);
     if (process.stateMachine?.releases !== undefined) return false;
-    return this.operator.upgrades.handleIncompatible(process, error);
+    return this.operator.versions.handleIncompatible(process, error);
   }
 
   #onSent(sender: SimProcess, to: number, lane: Lane, frame: Uint8Array): void {

@@ -273,7 +273,7 @@ export class Simulation {
       exclusiveCommands: sum(({ checkers }) => checkers.exclusiveCommands.executedCount),
       voterCounts: configurations.map((membership) => votersOf(membership).length),
       version: this.checkers.versions.version,
-      incompatibleStops: sum(({ operator }) => operator.upgrades.incompatibleStops),
+      incompatibleStops: sum(({ operator }) => operator.versions.incompatibleStops),
       replayMismatches: sum(({ faults }) => faults.carelessDeploy.refusedCount),
       timeResets: sum(({ faults }) => faults.clock.timeResets),
       divergence: this.#group.faults.divergence.counts,

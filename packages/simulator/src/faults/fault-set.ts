@@ -2,7 +2,7 @@
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { LocalClients } from '../local-clients.ts';
 import type { SimProcess } from '../nodes/process.ts';
-import { largeCommandBytesMax } from '../operator/upgrades.ts';
+import { largeCommandBytesMax } from '../operator/limit-changes.ts';
 import type { SimulationPlan } from '../simulation-plan.ts';
 import type { Timeline } from '../timeline.ts';
 import { BandwidthFaults } from './bandwidth-faults.ts';

@@ -6,11 +6,12 @@ import { AddressChanges } from './address-changes.ts';
 import { Backups } from './backups.ts';
 import { Deploys } from './deploys.ts';
 import { GroupCreation } from './group-creation.ts';
+import { LimitChanges } from './limit-changes.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { NeedlessRepairs } from './needless-repairs.ts';
 import { OperatorContext, type OperatorOptions } from './operator-context.ts';
 import { Restarts } from './restarts.ts';
-import { Upgrades } from './upgrades.ts';
+import { VersionChanges } from './version-changes.ts';
 
 /** How long faults may hold up the creation of a group, or its growth to full size. */
 const faultyCreationMsMax = 6_000;
@@ -19,10 +20,11 @@ export class Operator {
   readonly context: OperatorContext;
   readonly creation: GroupCreation;
   readonly membership: MembershipChanges;
-  readonly upgrades: Upgrades;
+  readonly versions: VersionChanges;
   readonly deploys: Deploys;
   readonly backups: Backups;
   readonly repairs: NeedlessRepairs;
+  readonly #limits: LimitChanges;
   readonly #addresses: AddressChanges;
   readonly #restarts: Restarts;
   #hasCreatedGroup = false;
@@ -31,7 +33,9 @@ export class Operator {
     const context = (this.context = new OperatorContext(options));
     this.creation = new GroupCreation(context);
     this.membership = new MembershipChanges(context);
-    this.upgrades = new Upgrades(context);
+    const random = context.faults.random.fork('upgrades');
+    this.versions = new VersionChanges(context, random);
+    this.#limits = new LimitChanges(context, random);
     this.deploys = new Deploys(context);
     this.backups = new Backups(context);
     this.repairs = new NeedlessRepairs(context);
@@ -59,7 +63,9 @@ export class Operator {
 
   /** Gives each procedure a chance to start. Call it only while faults are injected. */
   tick({ mayChangeMembers }: { readonly mayChangeMembers: boolean }): void {
-    this.upgrades.tick();
+    this.#limits.tickBoundaryLimits();
+    this.versions.tick();
+    this.#limits.tick();
     this.#restarts.tick();
     if (!mayChangeMembers) return;
     this.creation.tick();
