@@ -44,7 +44,7 @@ function print(event: string, handler: string, stack: readonly string[], text: s
   }
 }
 
-function describeOutlook(isDebugged: boolean): string {
+function describeNextSteps(isDebugged: boolean): string {
   const [timeoutMs, [slot]] = [read(cells.timeoutMs), work.slot];
   if (timeoutMs === 0)
     return (
@@ -73,7 +73,7 @@ async function watch(run: number): Promise<void> {
       if (!isRunning(run)) return;
       const isDebugged = seen.isDebugged ?? wasDebugged;
       if (name === readHandler(work) && seen.place !== '') markRun(work, run, name, seen.place);
-      const text = `is still running after ${ranMs} ms. ${describeOutlook(isDebugged)}`;
+      const text = `is still running after ${ranMs} ms. ${describeNextSteps(isDebugged)}`;
       if (!isReported) print('stuck-slot', name, seen.stack, text);
       if (isOverdue && !isDebugged) return kill(name, timeoutMs);
       if (isDebugged) timedMs = 0;

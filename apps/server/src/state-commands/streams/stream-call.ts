@@ -79,7 +79,7 @@ export class StreamCall {
     this.reply = reply;
   }
 
-  /** The keyspace's clock. A read must call `requireCurrentTime` before it uses `timeMs`. */
+  /** The keyspace's clock. A read that uses `timeMs` must have the kind `timed-read`. */
   get clock(): Pick<Keyspace, 'timeMs' | 'timeOffsetMs' | 'scripts'> {
     return this.keyspace;
   }
