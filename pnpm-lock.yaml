@@ -699,9 +699,6 @@ importers:
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
 
   packages/log-file:
     devDependencies:

@@ -45,24 +45,6 @@ export interface Workload {
   readonly measureMs: number;
 }
 
-/** The workload of `rsl-bench` without options. */
-export const defaultWorkload: Workload = {
-  replicas: 3,
-  transport: 'tcp',
-  host: '127.0.0.1',
-  store: 'file',
-  assumesPmem: false,
-  isolation: 'inline',
-  reads: undefined,
-  payloadBytes: 64,
-  inFlight: 1_024,
-  perSecond: undefined,
-  clients: 1,
-  sessions: 1,
-  warmUpMs: 10_000,
-  measureMs: 3_000,
-};
-
 /** The minimum number of sessions that can keep `inFlight` commands in flight. */
 export const sessionsNeededFor = (inFlight: number): number =>
   Math.ceil(inFlight / sessionLimits.sessionWindowMax);

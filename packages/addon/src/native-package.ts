@@ -68,6 +68,6 @@ export function checkedFileOf({ folder }: Pick<NativePackage, 'folder'>): string
 }
 
 /** Returns the name of a package's build command: `rsl-log-nvm-build` for `@rsl/log-nvm`. */
-export function buildCommandNameOf(name: string): string {
+function buildCommandNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;
 }

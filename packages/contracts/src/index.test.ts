@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import {
   type Clauses,
   clauseHolds,
-  contractsEnabled,
   ensures,
   ensuresAll,
   invariant,
@@ -92,7 +91,6 @@ test.skipIf(CONTRACTS)('never calls a predicate when contracts are disabled', ()
   const never = (): boolean => {
     throw new Error('called');
   };
-  expect(contractsEnabled).toBe(false);
   expect(
     catchError(() => [
       requires(never, 'x-1 far enough'),

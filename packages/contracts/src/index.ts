@@ -16,9 +16,6 @@
 /** When a contract is checked: on entry, on return, or between state changes. */
 export type ContractKind = 'requires' | 'ensures' | 'invariant';
 
-/** Whether this build checks contracts. */
-export const contractsEnabled: boolean = CONTRACTS;
-
 /** Thrown when a contract fails. This indicates a bug in these packages, not bad input. */
 export class ContractViolation extends Error {
   override readonly name = 'ContractViolation';

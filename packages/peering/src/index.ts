@@ -47,7 +47,6 @@ export {
   decodeHandshake,
   encodeHandshake,
   type Handshake,
-  processIdOf,
   protocolVersion,
   refusalReasons,
 } from './connection/handshake.ts';

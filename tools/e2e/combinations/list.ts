@@ -10,12 +10,7 @@ export const transports = [
   'RDMA',
   'RDMA and TCP',
 ] as const;
-export const partSets = [
-  [],
-  ['snapshots'],
-  ['configChange'],
-  ['snapshots', 'configChange'],
-] as const;
+const partSets = [[], ['snapshots'], ['configChange'], ['snapshots', 'configChange']] as const;
 export const isolations = ['inline', 'thread'] as const;
 
 export type Store = (typeof stores)[number];

@@ -9,7 +9,7 @@ export interface RedisInput {
 }
 
 export const readCommands = ['GET', 'STRLEN', 'LLEN', 'LRANGE'] as const;
-export const writeCommands = [
+const writeCommands = [
   'SET',
   'SETNX',
   'GETSET',

@@ -6,7 +6,7 @@
 import { type Cursor, MalformedError, varintLength, writeVarint } from '../encoding.ts';
 
 /** The header is framed like a command with this ID, and may only come first in a bundle. */
-export const waiterHeaderId = 214;
+const waiterHeaderId = 214;
 
 /** Each flag is a bit of `WaiterHeader.flags`. */
 export const headerFlags = {

@@ -71,7 +71,7 @@ function chunk(scalars: Words, size: number): string[] {
 }
 
 /** Keeps only the RESP types. */
-export const shapeOf = (frame: Frame): Frame =>
+const shapeOf = (frame: Frame): Frame =>
   typeof frame === 'string'
     ? frame.replace(/^([$,:=]).*/s, '$1')
     : { type: frame.type, items: frame.items.map(shapeOf) };

@@ -18,7 +18,7 @@ import { applyEdit, isEmptyEdit, isRefusal, matchesTarget, isSameServer } from '
 /** How often a request is resent. The leader abandons a change whose request is not repeated. */
 const resendIntervalMs = 500;
 /** The limit on concurrent `change` calls on one replica. */
-export const pendingChangesMax = 64;
+const pendingChangesMax = 64;
 
 interface PendingChange {
   readonly requestId: ChangeRequestId;

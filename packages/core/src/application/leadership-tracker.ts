@@ -29,10 +29,6 @@ export class LeadershipTracker implements LeadershipListener {
     this.#emit = emit;
   }
 
-  get isLeading(): boolean {
-    return this.#current !== undefined;
-  }
-
   begin(ballot: Ballot, initialSlot = 0): void {
     requires(() => this.#current === undefined, 'leadership-1: leaderships do not overlap');
     requires(

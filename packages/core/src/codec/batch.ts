@@ -29,7 +29,7 @@ import {
 } from './sub-batch.ts';
 
 const format = 1;
-export const batchHeaderBytes = 32;
+const batchHeaderBytes = 32;
 
 /** Builds an immutable, checksummed batch. An empty batch only advances the group's clock. */
 export function sealBatch(

@@ -23,7 +23,7 @@ import type { Value } from '../paxos/value.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { verifyValue } from './checksum.ts';
 
-export const frameVersion = 1;
+const frameVersion = 1;
 export const frameHeaderBytes = 32;
 const magic = 0x52;
 const checksumOffset = 4;

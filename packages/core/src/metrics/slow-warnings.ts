@@ -5,7 +5,7 @@ import type { Logger } from '../ports/logger.ts';
 import type { Counters } from './counters.ts';
 
 /** A `turn` is one pass of the event loop on the protocol's thread. */
-export type SlowKind = 'append' | 'execute' | 'turn';
+type SlowKind = 'append' | 'execute' | 'turn';
 
 /** The minimum interval between warnings of the same kind. */
 const warningIntervalMs = 1_000;

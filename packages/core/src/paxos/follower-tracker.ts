@@ -13,8 +13,6 @@ import type { Value } from './value.ts';
 /** The part of the leader's state that is needed to build a 2a. */
 export interface LeaderState {
   readonly ballot: Ballot;
-  /** The first slot that the leader proposes in this ballot. */
-  readonly base: Slot;
   readonly proposedThrough: Slot;
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined;

@@ -91,6 +91,3 @@ export interface StoreVersion {
   readonly nonce: number;
   readonly position: number;
 }
-
-/** The discriminant of `LogRecord`. */
-export type LogRecordKind = LogRecord['kind'];

@@ -80,7 +80,7 @@ export function createRoles(
   });
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
   const restoredLeaseMs = restored.leaseMs;
-  const leaseGrantor = new LeaseGrantor({ self, timings, restoredLeaseMs, nowMs });
+  const leaseGrantor = new LeaseGrantor({ timings, restoredLeaseMs, nowMs });
   const election = new Election({ quorum, random, timings, links, nowMs });
   const willingness = new Willingness(settings, executor, learner);
   return { executor, learner, acceptor, proposer, election, willingness, leaseGrantor };

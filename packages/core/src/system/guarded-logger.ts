@@ -2,7 +2,7 @@
 import type { Logger } from '../ports/logger.ts';
 
 /** Calls `run`. If it throws or rejects, calls `onFailure`. Otherwise calls `onSuccess`. */
-export function callGuarded(
+function callGuarded(
   run: () => unknown,
   onFailure: (error: unknown) => void,
   onSuccess?: () => void,

@@ -19,7 +19,7 @@ const paddingKind = 0;
 /** A flag in the kind word: more fragments follow. */
 const moreFragmentsFlag = 0x1_00;
 
-export const ringBytesMin = 4_096;
+const ringBytesMin = 4_096;
 
 /**
  * Allocates a ring whose capacity is `bytesMax` rounded down to a power of two, and at least

@@ -125,7 +125,6 @@ class LeaseFixture {
     this.#grantors.set(
       id,
       new LeaseGrantor({
-        self: id,
         timings: { electionTimeoutMsMin: 300 },
         restoredLeaseMs: leaseMs,
         nowMs,

@@ -66,10 +66,6 @@ export class ModelCluster {
     return node;
   }
 
-  get highestDispatched(): Slot {
-    return Math.max(...[...this.nodes.values()].map((node) => node.texts.length));
-  }
-
   step(id: ReplicaId, input: Input): readonly Effect[] {
     const node = this.node(id);
     if (node.replica === undefined) return [];

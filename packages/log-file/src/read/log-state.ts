@@ -29,7 +29,7 @@ import type { Segment } from './segment.ts';
 export const soleOwnerId = 0;
 
 /** How many segments keep their slot table (an index of 28 bytes per slot) in memory. */
-export const cachedTablesMax = 4;
+const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   readonly acceptor = new AcceptorState();

@@ -33,7 +33,7 @@ import type { SharedLogState } from './shared-log-state.ts';
 /** Up to this many segments' worth of dead bytes is tolerated, unless space is low. */
 const deadSegmentsMax = 4;
 /** Copied records are appended in batches of about this size, or an eighth of a segment if less. */
-export const copyBatchBytesMax = 1024 * 1024;
+const copyBatchBytesMax = 1024 * 1024;
 
 export interface CompactorContext {
   readonly state: SharedLogState;

@@ -21,7 +21,7 @@ import { ioProgressOf } from '../write/log-components.ts';
 import type { IoProgress } from '../write/writer.ts';
 
 /** Limited because each segment starts with about 1 KiB of metadata per group. */
-export const groupsMax = 4096;
+const groupsMax = 4096;
 /** A record header has 32 bits for its owner. */
 const ownerIdMax = 2 ** 32 - 1;
 

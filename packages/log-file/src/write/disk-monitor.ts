@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 import { freeBytesOf } from '@rsl/platform';
 
-export const diskPollIntervalMs = 1_000;
+const diskPollIntervalMs = 1_000;
 /** The poll interval when space is low. Snapshots and deletions can change free space quickly. */
 const urgentPollIntervalMs = 100;
 /** The unit of `fs.Stats.blocks`. */

@@ -21,7 +21,7 @@ import { isWrittenByLog, replaceFile } from '../format/directory.ts';
 import { createFileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { ResolvedOptions } from '../options.ts';
 
-export const unsyncedFlagFile = (directory: string): string => path.join(directory, 'unsynced');
+const unsyncedFlagFile = (directory: string): string => path.join(directory, 'unsynced');
 
 /** True if the machine may have rebooted while the log was unsynced, or if a sync failed. */
 export function mayHaveLostWrites(directory: string): boolean {

@@ -57,7 +57,7 @@ export async function inspectReadOnly(directory: string): Promise<InspectionResu
   }
 }
 
-export async function inspectAndCollect(directory: string): Promise<InspectionResult> {
+async function inspectAndCollect(directory: string): Promise<InspectionResult> {
   const collected: InspectedRecord[] = [];
   const locations: string[] = [];
   const report = await inspectLog(directory, {

@@ -39,7 +39,7 @@ export class Tracker implements Transactions, ViewOwner {
   readonly saves = new OpenSaves();
   readonly undoSteps: (() => void)[] = [];
   readonly commitSteps: (() => void)[] = [];
-  readonly meter = new CallMeter();
+  readonly #meter = new CallMeter();
   writeCount = 0;
   readonly #readSets: ReadSets;
   #root: Cell;
@@ -91,7 +91,7 @@ export class Tracker implements Transactions, ViewOwner {
     this.#dropViews();
     this.#mode = mode;
     this.#isReadingDrafts = false;
-    this.meter.begin(mode, memoryBytesMax);
+    this.#meter.begin(mode, memoryBytesMax);
     this.#checksum = this.#leavesChecksum = this.#newCellCount = this.writeCount = 0;
   }
 
@@ -101,7 +101,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   commit(): number {
-    this.meter.check();
+    this.#meter.check();
     if (this.#drafts !== undefined) this.#copyAllIn(this.#drafts.all);
     this.#mode = 'idle';
     const { commitSteps, undoSteps } = this;
@@ -125,7 +125,7 @@ export class Tracker implements Transactions, ViewOwner {
     } finally {
       this.#mode = 'idle';
       this.#dropViews();
-      this.meter.check();
+      this.#meter.check();
     }
   }
 
@@ -140,13 +140,13 @@ export class Tracker implements Transactions, ViewOwner {
     const wasPeeking = this.#isPeeking;
     const viewCount = this.#views.length;
     const draftCount = this.#drafts?.all.length ?? 0;
-    const { freeBytes } = this.meter;
+    const { freeBytes } = this.#meter;
     this.#isPeeking = true;
     try {
       return read();
     } finally {
       this.#isPeeking = wasPeeking;
-      this.meter.freeBytes = freeBytes;
+      this.#meter.freeBytes = freeBytes;
       this.#views.length = viewCount;
       this.#drafts?.truncate(draftCount);
     }
@@ -179,7 +179,7 @@ export class Tracker implements Transactions, ViewOwner {
     const known = this.#viewOf(cell);
     if (known !== undefined) return known.value;
     const { tag } = cell;
-    if (isInCall) this.meter.add(costOfView(tag));
+    if (isInCall) this.#meter.add(costOfView(tag));
     const view = tag >= tags.object ? new ObjectView(this, cell) : this.#createView(cell);
     if (parent !== undefined && this.#mode === 'write')
       view.id = mixKey(parent.id, parent.originalKeyOf(key));
@@ -254,7 +254,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #announceWrite(view: View, bytes: number): void {
-    this.meter.add(bytes);
+    this.#meter.add(bytes);
     this.writeCount += 1;
     this.saves.preserve(view.cell);
   }
@@ -303,7 +303,7 @@ export class Tracker implements Transactions, ViewOwner {
   #createNew(parent: View | undefined, key: unknown, value: object, type = typeOf(value)): Draft {
     if (typeof type === 'string')
       throw new UnsupportedValueError((parent?.pathOf(key) ?? 'state') + type);
-    this.meter.add(costBytes.newObject);
+    this.#meter.add(costBytes.newObject);
     const cell = new Cell(type.tag, undefined);
     cell.generation = this.saves.generation;
     const draft = this.#createDraft(cell, value);
@@ -320,7 +320,7 @@ export class Tracker implements Transactions, ViewOwner {
       const contents = draft.keepOriginal();
       if (contents === undefined || contents.tag < tags.array) continue;
       const { items, tag } = contents;
-      this.meter.add(costOfItems(contents));
+      this.#meter.add(costOfItems(contents));
       for (let i = 0; i < items.length; i += 1) {
         const item = items[i];
         if (!isObject(item) || this.#findView(item) !== undefined) continue;

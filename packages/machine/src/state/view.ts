@@ -32,8 +32,6 @@ export interface ViewOwner {
   readonly isRecording: boolean;
   /** Counts the calls of `beginWrite`. */
   readonly writeCount: number;
-  /** Counts bytes towards the call's limit. */
-  readonly meter: { add(bytes: number): void };
   /** Returns what a handler gets for `cell`, which the cell of `parent` holds at `key`. */
   reach(parent: View, key: unknown, cell: Cell): object;
   /** Returns the primitive or the cell that stands for `value`, or `value` if there is none. */

@@ -5,7 +5,7 @@ import { RslError } from '@rsl/core';
 import { type Contents, readContents } from './contents.ts';
 import { notPlain, PlainReader, plainTokensOf, plainWeightMax } from './plain-data.ts';
 import { isSingleToken, tags } from './tokens.ts';
-import { type ObjectBuilder, ValueReader } from './value-reader.ts';
+import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
 /** Up to this many objects, a linear search is faster than creating a map. */
@@ -98,12 +98,10 @@ export function readValue(
   tokens: readonly unknown[],
   position: number,
   isArgument = false,
-  builder?: ObjectBuilder,
 ): unknown {
-  const value =
-    builder === undefined ? new PlainReader(tokens, isArgument).read(position) : notPlain;
+  const value = new PlainReader(tokens, isArgument).read(position);
   if (value !== notPlain) return value;
-  const reader = new ValueReader(isArgument, builder);
+  const reader = new ValueReader(isArgument);
   reader.read(tokens, position);
   return reader.end();
 }

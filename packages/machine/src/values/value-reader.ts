@@ -44,7 +44,7 @@ export interface ObjectBuilder {
   onComplete?(object: object): void;
 }
 
-export const plainBuilder: ObjectBuilder = {
+const plainBuilder: ObjectBuilder = {
   createCollection: (tag) => (tag === tags.set ? new Set() : new Map()),
   addEntry: (collection, key, value) =>
     collection instanceof Set

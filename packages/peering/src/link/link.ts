@@ -44,7 +44,7 @@ import {
 import type { TransportContext } from '../connection/context.ts';
 
 /** Limits the replies that are queued for a peer that keeps sending joins but does not read. */
-export const controlBytesMax = 1024 * 1024;
+const controlBytesMax = 1024 * 1024;
 
 /** The most bytes that each lane may carry before the link is first admitted. */
 const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;

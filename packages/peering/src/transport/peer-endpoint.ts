@@ -1,5 +1,5 @@
 /** One group's view of a transport: routes frames and events to and from its peers by ID. */
-import type { Limits, PeerAddress, ReplicaId } from '@rsl/core';
+import type { PeerAddress, ReplicaId } from '@rsl/core';
 import type {
   ConnectedPeer,
   Endpoint,
@@ -22,7 +22,6 @@ const purgeThreshold = 1_024;
 
 export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly local: LocalIdentity;
-  readonly limits: Limits;
   readonly context: TransportContext;
   readonly linkManager: LinkManager;
   readonly #events: TransportEvents;
@@ -38,12 +37,10 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   constructor(
     local: LocalIdentity,
     events: TransportEvents,
-    limits: Limits,
     linkManager: LinkManager,
     onClose: () => void,
   ) {
     this.local = local;
-    this.limits = limits;
     this.linkManager = linkManager;
     this.context = linkManager.linkDeps.context;
     this.#events = events;

@@ -3,7 +3,7 @@
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
 import crypto from 'node:crypto';
-import { InvalidOptionError, type Limits } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
 import {
   checkInteger,
   type LocalIdentity,
@@ -37,7 +37,6 @@ export interface PeerTransportOptions {
 /** Implements `Transport` on top of a `TransportBackend`. */
 export class PeerTransport implements Transport {
   readonly #context: TransportContext;
-  readonly #limits: Limits;
   readonly #links: LinkManager;
   readonly #listener: PeerListener;
   readonly #endpoints = new Map<string, PeerEndpoint>();
@@ -48,7 +47,6 @@ export class PeerTransport implements Transport {
   private constructor({ settings, backend }: PeerTransportOptions, processContext: ProcessContext) {
     const { clock, random, logger, limits } = processContext;
     let linkCount = 0;
-    this.#limits = limits;
     // The secret proves this process's identity to peers. It must not come from `random`, which may
     // be seeded and therefore predictable.
     const processSecret = crypto.randomBytes(8).toString('hex');
@@ -93,7 +91,7 @@ export class PeerTransport implements Transport {
     if (this.#endpoints.has(group)) {
       throw new InvalidOptionError('group', `this transport already serves '${group}'`);
     }
-    const endpoint = new PeerEndpoint({ ...local }, events, this.#limits, this.#links, () => {
+    const endpoint = new PeerEndpoint({ ...local }, events, this.#links, () => {
       this.#endpoints.delete(group);
     });
     this.#endpoints.set(group, endpoint);

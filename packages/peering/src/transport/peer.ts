@@ -1,5 +1,5 @@
 /** Keeps this replica connected to one other replica of its group, whichever side initiates. */
-import type { Limits, ReplicaId } from '@rsl/core';
+import type { ReplicaId } from '@rsl/core';
 import type { ConnectedPeer, Lane, LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
@@ -19,7 +19,6 @@ import type { Dialer, DialerSubscriber } from '../link/dialer.ts';
 
 export interface PeerOwner {
   readonly local: LocalIdentity;
-  readonly limits: Limits;
   readonly context: TransportContext;
   readonly linkManager: LinkManager;
   onFrame(from: PeerIdentity, frame: Uint8Array): void;

@@ -38,7 +38,7 @@ import {
   withPhase,
 } from './watched-work.ts';
 
-export const defaultSlotTimeoutMs = 30_000;
+const defaultSlotTimeoutMs = 30_000;
 /** One process may have ended for another reason, such as a power failure. */
 const attemptsMax = 2;
 

@@ -126,7 +126,7 @@ export const frameFaultKinds: readonly FaultKind[] = ['loss', 'duplicate', 'dela
 
 const kinds = Object.keys(faultKinds) as FaultKind[];
 
-export const faultFreeProfile: FaultProfile = Object.fromEntries(
+const faultFreeProfile: FaultProfile = Object.fromEntries(
   kinds.map((kind) => [kind, 0]),
 ) as FaultProfile;
 
@@ -134,7 +134,7 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
  * Enables a random subset of the faults. This reaches rarer states than enabling all faults at once
  * (swarm testing, Groce et al.).
  */
-export function randomFaultProfile(random: SeededRandom): FaultProfile {
+function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (kind: FaultKind): FaultLevel =>
     random.chance(enabledPercent / (disasterKinds.includes(kind) ? 3 : 1))

@@ -41,11 +41,6 @@ export class SimWorld {
   /** The number of events that have run. */
   steps = 0;
 
-  /** The number of scheduled events that have not run yet. */
-  get pendingEvents(): number {
-    return this.#queue.size;
-  }
-
   /** Schedules a callback after `delayMs` of simulated time. */
   schedule(delayMs: number, run: () => void): void {
     this.#queue.push(this.nowMs + Math.max(0, delayMs), run);

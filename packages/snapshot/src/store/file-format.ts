@@ -47,7 +47,7 @@ export const headerPrefixBytes = 16;
 export const footerBytes = 56;
 export const chunkPrefixBytes = 8;
 const alignment = 4_096;
-export const headerJsonBytesMax = 1024 * 1024;
+const headerJsonBytesMax = 1024 * 1024;
 const chunkBytesMin = 512;
 const chunkBytesMax = 16 * 1024 * 1024;
 

@@ -127,7 +127,7 @@ export function valueOf(text: string, length = text.length + 1): Value {
   return { bytes, checksum: crc32(bytes) };
 }
 
-export const votedValue = (slot: Slot, round: number, length?: number) =>
+const votedValue = (slot: Slot, round: number, length?: number) =>
   valueOf(`voted ${slot} in ${round}`, length);
 export const decidedValue = (slot: Slot) => valueOf(`decided ${slot}`);
 

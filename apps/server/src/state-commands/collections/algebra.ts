@@ -18,7 +18,7 @@ const zeroIfNaN = (score: number): number => (Number.isNaN(score) ? 0 : score);
  * The functions for the AGGREGATE option. `next` is NaN if an infinite score has the weight 0. MIN
  * and MAX ignore a NaN.
  */
-export const aggregates = {
+const aggregates = {
   SUM: (total: number, next: number) => zeroIfNaN(total + next),
   MIN: (total: number, next: number) => (next < total ? next : total),
   MAX: (total: number, next: number) => (next > total ? next : total),

@@ -394,7 +394,7 @@ export class MemoryBudget {
 }
 
 /** Returns an eighth of the memory for long-lived objects. */
-export function defaultClientBytesMax(): number {
+function defaultClientBytesMax(): number {
   const { heapBytes, systemBytes } = readProcessLimits();
   return Math.floor(Math.min(heapBytes, systemBytes) / 8);
 }

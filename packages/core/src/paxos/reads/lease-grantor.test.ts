@@ -8,7 +8,6 @@ import { ballot, heartbeat, durableMessagesOf, recordsOf } from '../../../test/p
 /** Creates the grantor of replica 3, started at time 1,000. */
 function createFixture(leaseMs = 0) {
   const grantor = new LeaseGrantor({
-    self: 3,
     timings: { electionTimeoutMsMin: 300 },
     restoredLeaseMs: leaseMs,
     nowMs: 1_000,

@@ -11,7 +11,6 @@ import type { Heartbeat } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
 
 export interface LeaseGrantorOptions {
-  readonly self: ReplicaId;
   /** Only leases shorter than the election timeout are granted, so they cannot delay elections. */
   readonly timings: Pick<Timings, 'electionTimeoutMsMin'>;
   /** The duration of the longest lease granted before the restart, or 0 if there was none. */
