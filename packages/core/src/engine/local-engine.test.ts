@@ -370,7 +370,7 @@ test.each([
   const vote = { kind: 'vote', slot: 2, vote: { ballot, value } } as const;
   protocol.effects = [
     { kind: 'persist', records: [vote], then: [] },
-    { kind: 'execute', slot: 1, value: sealBatch(0, ballot, []) },
+    { kind: 'execute', slot: 1, value: sealBatch(0, ballot, []), membership },
   ];
   if (isCallerWaiting) application.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
   // A full log completes no write until a snapshot frees space, which may need this slot.
