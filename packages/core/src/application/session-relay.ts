@@ -27,7 +27,7 @@ import {
   parseSessionId,
 } from '../sessions/session-key.ts';
 import { type ProposalApi, timeoutOf } from '../proposals/proposal-api.ts';
-import { commandAt, commandCountOf, isPacked } from '../proposals/command-list.ts';
+import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { lateCallError } from '../proposals/late-calls.ts';
 import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
 
