@@ -28,6 +28,8 @@ export class FollowerTracker {
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
   /** The first slot that awaits a decision (0 if none), and when the wait began. */
   readonly #pendingDecision = { slot: 0, sinceMs: 0 };
+  /** True if any follower has a `subscribedUntilMs`. Several steps of each slot ask. */
+  hasSubscribers = false;
 
   constructor(
     leader: LeaderState,
@@ -69,6 +71,14 @@ export class FollowerTracker {
 
   clear(): void {
     this.#progress.clear();
+    this.hasSubscribers = false;
+  }
+
+  subscribe(id: ReplicaId, untilMs: number): void {
+    const progress = this.#progress.get(id);
+    if (progress === undefined) return;
+    progress.subscribedUntilMs = untilMs;
+    this.hasSubscribers = true;
   }
 
   /** Followers that need the same 2a get the same object, so that it is encoded only once. */
@@ -80,8 +90,10 @@ export class FollowerTracker {
 
   /** Ends expired subscriptions, and retransmits to the followers that make no progress. */
   onTick(nowMs: number, out: Outbox): void {
+    this.hasSubscribers = false;
     for (const progress of this.#progress.values()) {
       if (nowMs >= (progress.subscribedUntilMs ?? 0)) progress.subscribedUntilMs = undefined;
+      else this.hasSubscribers = true;
       if (progress.rewindIfTimedOut(nowMs)) this.replicateTo(progress, nowMs, out);
     }
   }

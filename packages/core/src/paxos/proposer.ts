@@ -445,12 +445,12 @@ export class Proposer implements LeaderState {
 
   /** Handles a follower's request to be told of decisions at once, for a limited time. */
   onSubscribe(from: ReplicaId, nowMs: number): void {
-    const progress = this.#followers.get(from);
-    if (progress !== undefined) progress.subscribedUntilMs = nowMs + subscriptionMs;
+    this.#followers.subscribe(from, nowMs + subscriptionMs);
   }
 
   /** True if a subscribed follower has yet to learn of a decision. */
   get owesNotices(): boolean {
+    if (!this.#followers.hasSubscribers) return false;
     const { dispatchedThrough } = this.#options.learner;
     for (const { announcedThrough, subscribedUntilMs } of this.#followers.byId.values())
       if (subscribedUntilMs !== undefined && announcedThrough < dispatchedThrough) return true;

@@ -88,7 +88,7 @@ export class ExecutionQueue implements Component {
   }
 
   executeWaiting(): void {
-    if (this.isIdle) return;
+    if (this.isIdle || this.#waiting.firstSlot === this.#heldFrom) return;
     const { application, lifecycle } = this.#deps;
     const waiting = this.#waiting;
     // A snapshot that was loaded while the slots waited may include them.
