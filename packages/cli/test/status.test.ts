@@ -141,7 +141,7 @@ test('shows an unfinished deploy, and the work that is pending or set aside', ()
   const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
   expect([...lines.slice(3, 5), ...lines.slice(-3)]).toEqual([
     'the group runs release a',
-    'a deploy is unfinished: release b is not on members 2, 3',
+    'a deploy is unfinished: no report of release b from members 2, 3',
     'work          pending  failing  set aside  longest wait',
     'effect mail   200      7        0          5 min',
     'timer expire  1        -        2          -',

@@ -58,7 +58,7 @@ function* describeReleases({ release }: GroupOverview): Generator<string> {
   if (active !== undefined) yield `the group runs release ${active}`;
   if (failed !== undefined) yield `the switch to release ${failed} has failed`;
   if (next === undefined || waitsFor.length === 0) return;
-  yield `a deploy is unfinished: release ${next} is not on ${formatMembers(waitsFor)}`;
+  yield `a deploy is unfinished: no report of release ${next} from ${formatMembers(waitsFor)}`;
 }
 
 /** Lists the packages whose versions differ between members, as during an upgrade of RSL. */

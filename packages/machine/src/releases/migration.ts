@@ -12,7 +12,10 @@ import type { StagedWork } from '../work/staged-work.ts';
 /** Returns why `definition` cannot take over data of `version`, if that is clear beforehand. */
 export function findVersionProblem(definition: AnyDefinition, version: number): string | undefined {
   if (version > versionOf(definition))
-    return `the group has run migration ${version}, which this release lacks, so it is too old`;
+    return (
+      `the group has run migration ${version}, which this release lacks, so it is too old; a ` +
+      'rollback must keep the migration, and its handlers must read and write the migrated data'
+    );
   for (let next = version + 1; next <= versionOf(definition); next += 1)
     if (definition.migrate?.[next] === undefined)
       return `the data needs migration ${next}, which this release lacks`;
