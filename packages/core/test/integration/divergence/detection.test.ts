@@ -198,6 +198,7 @@ test('stops a replica that skips a slot which the others execute', async () => {
   const cluster = await startGroup(counters(() => false));
   await at(cluster, 1).propose(fine);
   const slot = at(cluster, 1).executedThrough;
+  await at(cluster, 2).barrier({ atLeast: slot });
   await cluster.stop(3);
   cluster.disks.get(3)?.persist([{ kind: 'skipped-slots', slots: [slot] }]);
   cluster.acceptMismatchAt = slot;
