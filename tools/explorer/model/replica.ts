@@ -236,6 +236,9 @@ export class ModelReplica {
   /** Finishes a pass of the engine's loop. */
   #runTurn(): void {
     this.#drainInputs();
+    // Subscribe every follower, so that `decided` messages are explored. The network may lose them.
+    for (const from of this.protocol.view.followers?.keys() ?? [])
+      this.#step({ kind: 'message', from, message: { kind: 'subscribe' } });
     this.#step({ kind: 'turn-end' });
     this.#drainInputs();
   }
