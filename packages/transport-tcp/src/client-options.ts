@@ -91,7 +91,7 @@ function internalOptions(options: TcpClientOptions | null, limits: ClientTranspo
   const frameBytesMax = options?.frameBytesMax ?? limits.frameBytesMax;
   const deadAfterMs = options?.deadAfterMs ?? connectorRanges.deadAfterMs.default;
   return {
-    // Watches are confirmed every second, so a client that watches needs no further keepalive.
+    // A replica confirms watches every second, and then need not send keepalives as well.
     pingIntervalMs: Math.min(1_250, Math.ceil(deadAfterMs / 3)),
     // The queue must hold at least one maximum-size frame plus its header.
     sendQueueBytesMax: Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes),

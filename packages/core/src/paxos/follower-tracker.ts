@@ -28,7 +28,7 @@ export class FollowerTracker {
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
   /** The first slot that awaits a decision (0 if none), and when the wait began. */
   readonly #pendingDecision = { slot: 0, sinceMs: 0 };
-  /** True if any follower has a `subscribedUntilMs`. Several steps of each slot ask. */
+  /** True if any follower is subscribed. Cached, because each slot reads it several times. */
   hasSubscribers = false;
 
   constructor(

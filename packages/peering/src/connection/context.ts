@@ -22,7 +22,7 @@ export interface ConnectionContext {
   readonly sockets: OpenSockets;
 }
 
-/** Ticks also end graceful closes, and check the size of TLS handshakes. */
+/** Keep ticks this frequent, because they also end graceful closes and check TLS handshakes. */
 const clientTickMsMax = 100;
 const ticksPerTimeoutMin = 10;
 
