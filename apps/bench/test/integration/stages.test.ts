@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { connectClient, serveClients } from '@rsl/client';
 import { type Batch, type BatchResults, type Replica, silentLogger, startReplica } from '@rsl/core';
-import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
+import { MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { tcpConnector, tcpListener } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
 import { ChecksumStateMachine } from '../../src/checksum-state-machine.ts';
@@ -66,9 +66,13 @@ async function traceWithDelay(call: Call, slowPart: Part): Promise<Trace> {
   const replicas = await Promise.all(
     machines.map(async (stateMachine, i) => {
       const self = i + 1;
-      const writeMs = () =>
+      const disk = new MemoryDisk();
+      const voteMs = () =>
         delayMsOf('all logs') + (self === leader?.id ? 0 : delayMsOf("followers' logs"));
-      const log = memoryLog({ scheduleWrite: (run) => runAfter(writeMs(), run) });
+      // Only votes are slow, because a vote that queued behind another write would wait twice.
+      const hasVote = () => disk.pending.some((a) => a.records.some(({ kind }) => kind === 'vote'));
+      const scheduleWrite = (run: () => void) => runAfter(hasVote() ? voteMs() : 0, run);
+      const log = memoryLog({ disk, scheduleWrite });
       const transport = memoryTransport(network, `memory:${self}`);
       const options = { group: 'traced', self, stateMachine, log, transport };
       const replica = await startReplica({ ...options, logger: silentLogger });
