@@ -134,13 +134,23 @@ test('shows an unfinished deploy, and the work that is pending or set aside', ()
   const idle = { name: 'idle', pending: 0, failing: 0, setAside: 0, backlogMax: 500 };
   const answer = answerOf(1, {
     atMs: 300_000,
+    members: [
+      {
+        id: 1,
+        role: 'voter',
+        isVoting: true,
+        isReachable: true,
+        isStale: false,
+        executedThrough: 4,
+      },
+    ],
     release: { active: 'a', next: 'b', waitsFor: [2, 3] },
     effects: [idle, { ...idle, name: 'mail', pending: 200, failing: 7, oldestAtMs: 0 }],
     timers: [{ name: 'expire', pending: 1, setAside: 2, dueAtMs: 400_000 }],
   });
   const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
   expect([...lines.slice(3, 5), ...lines.slice(-3)]).toEqual([
-    'the group runs release a',
+    'as of slot 4, the group runs release a',
     'a deploy is unfinished: no report of release b from members 2, 3',
     'work          pending  failing  set aside  longest wait',
     'effect mail   200      7        0          5 min',

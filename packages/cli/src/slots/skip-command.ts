@@ -148,10 +148,15 @@ function describePlan(
 }
 
 function describeBlocks(handler: string | undefined): string {
-  const [blocks, lift] = ['Their retries are blocked until', 'a deploy or `rsl unblock`'];
-  if (handler === undefined)
-    return `${blocks} ${lift}, unless a member knows which handler was running.`;
-  if (handler.startsWith('migration '))
+  if (handler?.startsWith('migration ') === true)
     return `The release of ${handler} is marked as failed, so the group stays on its old code.`;
-  return `${blocks} the group has resumed, and those of ${handler} until ${lift}.`;
+  const lift = 'a deploy or `rsl unblock`';
+  const until =
+    handler === undefined
+      ? `${lift}, unless a member knows which handler was running`
+      : `the group has resumed, and those of ${handler} until ${lift}`;
+  return (
+    `Their retries are blocked until ${until}. Calls with other arguments run, and may stop the ` +
+    'group again, unless all members have been restarted with the fix.'
+  );
 }

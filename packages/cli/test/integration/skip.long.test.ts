@@ -1,7 +1,13 @@
 /** Each way in which a slot can stop three supervised processes ends with one `rsl skip`. */
 import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { expect, test } from 'vitest';
-import { connectTo, machineSource, skipAndDeploy } from '@rsl/fixtures/node/stuck-slot.ts';
+import {
+  connectTo,
+  fixedWork,
+  keepCalling,
+  machineSource,
+  skipAndDeploy,
+} from '@rsl/fixtures/node/stuck-slot.ts';
 
 const timeoutMs = 600_000;
 const workOf = (statement: string, head = ''): string =>
@@ -32,6 +38,27 @@ test.each([
     if (handler !== 'packLater') return;
     await group.rsl('set-aside', 'retry', '--all');
     await expect.poll(() => group.rsl('status'), { timeout: 60_000 }).toBeDefined();
+  },
+  timeoutMs,
+);
+
+test(
+  'if every argument loops, a restart with the fix and then one skip are enough',
+  async () => {
+    const group = await SupervisedGroup.create();
+    const work = 'export function work(n) { for (;;); }';
+    group.app.write({ 'machine.js': machineSource, 'work.js': work });
+    await group.start({ slotTimeoutMs: 2_000 });
+    const { commands } = connectTo(group);
+    const pack = async (n: number) => commands['pack']?.(n, { timeoutMs: 2_000 });
+    const stopCalling = keepCalling(pack);
+    await Promise.any(group.ids.map((id) => group.pollOutput(id).toContain('slot-stuck')));
+    group.app.write({ 'work.js': fixedWork });
+    await group.deploy();
+    const { stdout } = await group.rsl('skip');
+    expect(stdout).toContain('Calls with other arguments run, and may stop the group again');
+    await expect.poll(() => pack(-1), { timeout: 60_000 }).toBeTypeOf('number');
+    await stopCalling();
   },
   timeoutMs,
 );

@@ -77,10 +77,11 @@ export class WorkAlarms {
       check('effects-failing', name, () => failingPersistently > 0);
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
-    for (const { kind, name, slot } of this.#work.blocklist.blocks) {
+    for (const { isNarrowed, kind, name, slot } of this.#work.blocklist.blocks) {
       // Retrying a timer that is set aside also lifts its block, so one alarm is enough.
       const isCovered = kind === 'timer' && (timers.get(name)?.setAside ?? 0) > 0;
-      const cause = `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`;
+      const scope = isNarrowed ? 'only with its arguments in' : 'in';
+      const cause = `${kind === 'call' ? 'command' : kind} ${name} ${scope} slot ${slot}`;
       check('calls-blocked', cause, () => !isCovered);
     }
     const { ofCalls, ofTimers } = timerUsages;

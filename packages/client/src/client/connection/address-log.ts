@@ -60,7 +60,9 @@ export class AddressLog {
   timeoutError(mayExecute: boolean, hasReachedReplica: boolean): RslError {
     if (mayExecute) return this.#outcomeUnknownError('the command timed out');
     if (hasReachedReplica) {
-      const problem = `no leader of group ${this.#group} answered before the timeout`;
+      const problem =
+        `group ${this.#group} did not answer before the timeout; it has no leader, ` +
+        'or the replica is cut off or too busy';
       return new RslError('RSL_NOT_LEADER', ...this.#buildErrorArgs(problem, 'Try again'));
     }
     const problem = `no replica of group ${this.#group} was reached before the timeout`;

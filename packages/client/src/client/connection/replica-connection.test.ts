@@ -218,6 +218,7 @@ test('reports the latest answer of an address', () => {
   expect(report()).toBe('RSL_UNREACHABLE  a: host unreachable');
   welcome();
   expect(report()).toBe('RSL_NOT_LEADER  a: reached replica 7, which is up');
+  expect(connection.timeoutError(false).message).toMatch(/has no leader, or .* too busy/);
   last().on.closed(undefined);
   wait(100);
   wait(defaultClientTimings.connectTimeoutMs);

@@ -60,10 +60,11 @@ test('a block covers all arguments, then the skipped ones, and ends with a switc
 
   const second = await startSolo().restoreFrom(first);
   await expect(second.commands.pack(1)).rejects.toEqual(blocked);
+  expect(blocksOf(second)).toBe('command pack in slot 1');
   narrow(second);
 
   const third = await startSolo().restoreFrom(second);
-  expect(blocksOf(third)).toBe('command pack in slot 1');
+  expect(blocksOf(third)).toBe('command pack only with its arguments in slot 1');
   expect(await third.commands.pack(1)).toBe(1);
   for (const size of [0, -1]) await expect(third.commands.pack(size)).rejects.toEqual(blocked);
 
@@ -93,7 +94,8 @@ test('a command that is innocent in a second slot keeps its block from the first
   narrow(solo);
   const slot = skip(solo, { pack: [0, 1], ship: [1] });
   blame(solo, slot, 'ship');
-  expect(blocksOf(solo)).toBe(`command pack in slot 1, command ship in slot ${slot}`);
+  const first = 'command pack only with its arguments in slot 1';
+  expect(blocksOf(solo)).toBe(`${first}, command ship in slot ${slot}`);
   expect(await solo.commands.pack(1)).toBe(1);
   await expect(solo.commands.pack(0)).rejects.toEqual(blocked);
 });
