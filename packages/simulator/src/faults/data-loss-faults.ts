@@ -33,8 +33,9 @@ export class DataLossFaults {
       if (context.shouldInject(kind, this.#random)) inject(context.pickVictim());
   }
 
-  /** As the error advises, empties the directory of a node whose log is beyond repair. */
-  handleFailedStart({ data, id, log }: SimProcess, { code }: { readonly code?: string }): void {
+  /** As the errors advise, removes a state that cannot be replaced, or a log beyond repair. */
+  handleFailedStart({ data, host, id, log }: SimProcess, { code }: { code?: string }): void {
+    if (code === 'RSL_WRONG_STATE') eraseStore(host.disk);
     if (code !== 'RSL_LOG_CORRUPT' || !log.mayBeBeyondRepair) return;
     this.#context.lossBudget.recordWipe(id);
     data.wipe();

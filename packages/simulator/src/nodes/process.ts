@@ -438,6 +438,9 @@ export class SimProcess {
     if (this.node === undefined && this.expectedStartErrorCodes.has(code)) return true;
     const isSnapshotError = code === 'RSL_SNAPSHOT_CORRUPT' || code === 'RSL_LOAD_FAILED';
     if (isSnapshotError && this.data.wasSnapshotDamaged) return true;
+    // A state on disk that the log cannot confirm needs a snapshot to replace it.
+    if (code === 'RSL_WRONG_STATE' && !this.isUp && this.data.wasSnapshotDamaged)
+      return this.data.intactSnapshotSlots.length === 0;
     const isLogCorrupt = this.isUp ? this.data.wasLogDamaged : this.log.mayBeBeyondRepair;
     return (code === 'RSL_LOG_CORRUPT' && isLogCorrupt) || this.expectedErrorCodes.has(code);
   }
