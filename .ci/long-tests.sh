@@ -18,8 +18,8 @@ before_publishing=(
   -e '^packages/node/.*/(bundlers|popular-packages)\.'
   # Compatibility with Redis, and the command lines.
   -e '^apps/server/.*/(bullmq|differential-commands|libraries|streams/large)\.'
-  -e '^apps/server/.*/(inspect|operator-commands|process)\.'
-  -e '^packages/cli/.*/(any-node|machine-commands|tutorial)\.'
+  -e '^apps/server/.*/(inspect|operator-commands)\.'
+  -e '^packages/cli/.*/tutorial\.'
   -e '^packages/node/.*/(edits|mistakes)\.'
   # Size and speed.
   -e '^packages/cli/.*/large-state\.'

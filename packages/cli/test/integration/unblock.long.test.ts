@@ -25,7 +25,7 @@ test('an innocent command that shares two skipped slots works again', async () =
 
   await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
   await poll(async () => (await status()).stdout).toMatch(
-    /\(command pack in slot \d+, command pack in slot \d+\).*rsl unblock NAME/,
+    /\(command pack in slot \d+, command pack only with its arguments in slot \d+\).*unblock NAME/,
   );
   await expect(group.rsl('unblock', 'add')).rejects.toThrow('the blocked ones are: pack');
   const { stdout } = await group.rsl('unblock', 'pack');

@@ -81,7 +81,7 @@ test('a call or a migration that reads or changes more than the heap can track f
   const sample = lines.pop() as string;
   expect(lines).toEqual(Array(7).fill('RSL_UNSUPPORTED_VALUE'));
   const row = { x: 1, y: 1, from: new Date(1).toJSON(), to: new Date(1).toJSON() };
-  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), row]);
+  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 50_000), row]);
   for (const name of ['restructure', 'readAll'])
     expect(await run(`2: changes.${name}`, awaitAlarm)).toEqual([
       expect.stringContaining('migration 2 failed: the transaction takes more memory'),

@@ -1,18 +1,23 @@
 /** Tests the highest size limits against real log files and TCP. */
-import { type PrimaryLimits, silentLogger, startReplica, type StateMachine } from '@rsl/core';
-import { withInternalOptions } from '@rsl/core/internal';
+import {
+  type Factory,
+  type PrimaryLimits,
+  silentLogger,
+  startReplica,
+  type StateMachine,
+} from '@rsl/core';
+import type { LogStore } from '@rsl/core/protocol';
 import { bank } from '@rsl/fixtures/node/bank.ts';
 import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
-import { MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../src/index.ts';
 
 const MiB = 1024 * 1024;
 const highest = { commandBytesMax: 16 * MiB, batchBytesMax: 16 * MiB };
 // Handling one value blocks the thread that all replicas share.
 const timings = { electionTimeoutMsMin: 20_000, leaderStallMs: 60_000 };
-const waiting = { timeout: patiently.timeoutMs };
 
 test('a client’s command of the largest size is replicated and read back', async () => {
   const group = await TestGroup.create(2);
@@ -33,13 +38,21 @@ test('a client’s command of the largest size is replicated and read back', asy
 
 test('a new leader adopts more undecided votes than the file log takes in one append', async () => {
   const group = await TestGroup.create(0);
-  let loses2b = false;
-  const is2b = (frame: Uint8Array): boolean => frame[2] === 0 && frame[3] === 4;
-  const network = new MemoryNetwork({
-    deliveryDelays: (_from, _to, _lane, frame) => (loses2b && is2b(frame) ? [] : [0]),
-  });
+  const network = new MemoryNetwork();
   const members = [1, 2].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
-  const logs = [fileLog(group.dataDir(1), { sync: 'none' }), memoryLog({ disk: new MemoryDisk() })];
+  // A leader does not have this much in flight, so the logs forget that the slots were decided.
+  let keepsOnlyVotes = false;
+  const forgetting = (factory: Factory<LogStore>): Factory<LogStore> => ({
+    ...factory,
+    async open(context) {
+      const log = await factory.open(context);
+      const append = log.append.bind(log);
+      log.append = (records, done) =>
+        append(keepsOnlyVotes ? records.filter(({ kind }) => kind === 'vote') : records, done);
+      return log;
+    },
+  });
+  const logs = [fileLog(group.dataDir(1), { sync: 'none' }), memoryLog()].map(forgetting);
   const counts = new Map<number, number>();
   const start = async (id: number, limits: Partial<PrimaryLimits>) => {
     const stateMachine: StateMachine = {
@@ -66,27 +79,19 @@ test('a new leader adopts more undecided votes than the file log takes in one ap
     return replica;
   };
 
-  // These limits let the leader build a log that the derived ones would have prevented.
-  const limits = withInternalOptions({
-    ...highest,
-    pendingBytesMax: 256 * MiB,
-    undecidedBytesMax: 256 * MiB,
-  });
-  const [leader, follower] = [await start(1, limits), await start(2, limits)];
+  const [leader, follower] = [await start(1, highest), await start(2, highest)];
   await leader.createGroup(members);
   await leader.campaign(patiently);
   await leader.propose(Uint8Array.of(1), patiently);
-  loses2b = true;
+  keepsOnlyVotes = true;
   const command = new Uint8Array(15 * MiB);
-  const outcomes = Promise.allSettled(
-    Array.from({ length: 9 }, () => leader.propose(command, patiently)),
-  );
-  await vi.waitFor(() => expect(leader.status().log.bytesUsed).toBeGreaterThan(135 * MiB), waiting);
+  for (let i = 0; i < 9; i += 1) await leader.propose(command, patiently);
   await Promise.all([leader, follower].map((replica) => replica.close({ transfer: false })));
-  await outcomes;
 
-  loses2b = false;
-  const [restarted] = [await start(1, {}), await start(2, {})];
+  keepsOnlyVotes = false;
+  const restarted = await start(1, {});
+  expect(counts.get(1) ?? 0).toBeLessThanOrEqual(1);
+  await start(2, {});
   await restarted.campaign(patiently);
   await restarted.propose(Uint8Array.of(1), patiently);
   expect(counts.get(1)).toBe(1 + 9 + 1);

@@ -54,7 +54,16 @@ test.each([
 // Otherwise the next start would say that the slot may hang, and explain how to skip it.
 test('a slot that fails the check is not left marked as executing', () =>
   onFiles(1, {}, async (group) => {
-    const executing: number[] = [];
+    let executing = { slot: 0, hasEnded: false };
+    const watchdog = {
+      start() {},
+      beginSlot: (slot: number) => void (executing = { slot, hasEnded: false }),
+      endSlot: () => void (executing.hasEnded = true),
+      abandonSlot: () => void (executing.hasEnded = true),
+      failSlot() {},
+      onHandler() {},
+      tryBeginCall: () => false,
+    } as never;
     const start = (edit: Edit): Promise<void> => {
       const machine = shopWith(edit);
       const copies = {
@@ -62,7 +71,7 @@ test('a slot that fails the check is not left marked as executing', () =>
         ids: ['a'],
         load: () => ({ definition: definitionOf(machine), kind: 'imported' as const }),
         store: async () => {},
-        onExecuting: (slot: number) => void executing.push(slot),
+        watchdog,
       };
       return group.start(1, edit, { machine: withCopies(machine, copies) });
     };
@@ -72,7 +81,7 @@ test('a slot that fails the check is not left marked as executing', () =>
     await group.stop(1);
     const error = await start(doubling).catch((cause) => cause);
     expect(error).toMatchObject({ code: 'RSL_REPLAY_MISMATCH' });
-    expect(executing.slice(-2)).toEqual([error.slot, 0]);
+    expect(executing).toEqual({ slot: error.slot, hasEnded: true });
   }));
 
 test('snapshots without later calls get every member past a counter outside the state', () =>

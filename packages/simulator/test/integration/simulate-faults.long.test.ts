@@ -85,6 +85,15 @@ test('the version stays while only some voters support a higher one', async () =
   ]);
 });
 
+test('the version rises when all voters support it, and older replicas then stop', async () => {
+  // Two upgrades of the whole group seldom fit into one round.
+  await simulateUntil(
+    { versionChange: 3 },
+    [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
+    { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
+  );
+}, 1_800_000);
+
 test('replicas refuse code that changes old results, and start with the old code', async () => {
   const goal = ({ replayMismatches }: SimulationReport): boolean => replayMismatches >= 3;
   await simulateUntil({ carelessDeploy: 3 }, [goal], { clients: 4 });

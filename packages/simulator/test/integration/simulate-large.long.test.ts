@@ -7,19 +7,6 @@ import { simulateUntil } from './simulate-until.ts';
 const hangTimeoutMs = 1_800_000;
 
 test(
-  'the version rises when all voters support it, and older replicas then stop',
-  async () => {
-    // Two upgrades of the whole group seldom fit into one round.
-    await simulateUntil(
-      { versionChange: 3 },
-      [({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0],
-      { clients: 3, faultPhaseMs: 8_000, durationMs: 40_000 },
-    );
-  },
-  hangTimeoutMs,
-);
-
-test(
   'a group of 25 replicas survives crashes and partitions',
   async () => {
     const timings = {

@@ -1,6 +1,5 @@
 /** Tests examples/seat-reservation over HTTP, with `connect`, and in a browser. */
 import { randomInt, randomUUID } from 'node:crypto';
-import { withInternalOptions } from '@rsl/core/internal';
 import { connect, defineMachine } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { expect, onTestFinished, test } from 'vitest';
@@ -79,15 +78,9 @@ async function* readEvents({ url }: SeatServer): AsyncGenerator<Seats> {
   }
 }
 
-/**
- * The client never mistakes a slow server for one that hangs, which could make it abandon a watch
- * on a busy machine. It notices a killed server by the closed connection.
- */
 function connectClient(servers: readonly SeatServer[], connectTo: 'any' | 'leader') {
   const addresses = servers.map(({ address }) => address);
-  const timeouts = { responseTimeoutMsMin: neverMs, responseTimeoutMsMax: neverMs };
-  const internal = withInternalOptions({ timings: timeouts });
-  const client = connect({ machine: theater, addresses, connectTo, ...internal });
+  const client = connect({ machine: theater, addresses, connectTo });
   onTestFinished(() => client.close());
   return client;
 }

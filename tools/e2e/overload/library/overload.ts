@@ -1,7 +1,8 @@
 /** Offers the shop more than its capacity from callers that retry, and checks what still works. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect, type RslClient } from '@rsl/node';
-import { hangTimeoutMs } from '../../../cluster/deadline.ts';
+import pWaitFor from 'p-wait-for';
+import { hangTimeoutMs, waitOptions } from '../../../cluster/deadline.ts';
 import type { Load } from './callers.ts';
 import type { Child, ShopGroup } from './group.ts';
 import type { Report } from './report.ts';
@@ -157,6 +158,10 @@ async function checkMembers({ group, report, timeoutMs }: Run): Promise<void> {
 }
 
 async function checkCommandLine({ group, report }: Run): Promise<void> {
+  // The milder the overload, the later the first refusal, and so the alarm.
+  const hasAlarm = async (): Promise<boolean> =>
+    (await group.statuses()).some(({ alarms }) => alarms.some(({ kind }) => kind === 'overloaded'));
+  await pWaitFor(hasAlarm, waitOptions('the alarm `overloaded`'));
   const [status, canStop] = await Promise.all([
     group.runRsl('status'),
     group.runRsl('can-stop', '1'),
