@@ -134,7 +134,7 @@ function isRefusal(error: unknown): boolean {
 }
 
 export const target: FuzzTarget = {
-  files: ['argument-limits', 'plain-data', 'state-codec', 'tokens', 'value-codec', 'value-reader']
+  files: ['plain-data', 'state-codec', 'tokens', 'value-codec', 'value-reader']
     .map((name) => `packages/machine/src/values/${name}.ts`)
     .concat(
       'packages/machine/src/multicalls/value-lists.ts',
