@@ -48,6 +48,23 @@ test('takes commands in call order, up to the limit', () => {
   expect(proposals.takeSubBatch(ballot(1), 7, 10_000)).toBeUndefined();
 });
 
+test('gives back the room of a burst at the first tick after all its commands have ended', () => {
+  const { proposals, caller } = setUp();
+  const { pending } = proposals;
+  const first = proposals.add(commands(10_000), caller, 100);
+  for (let i = 0; i < 10_000; i += 1) {
+    proposals.takeSubBatch(ballot(1), 1, 1e6);
+    proposals.onTick(0);
+    pending.resolve(first + i, noBytes);
+  }
+  expect(caller.results).toHaveLength(10_000);
+  expect(pending.ring.states.length).toBeGreaterThan(10_000);
+  proposals.onTick(0);
+  expect(pending.ring.states.length).toBeLessThan(100);
+  const next = proposals.add(commands(200), caller, 100);
+  expect(headerOf(proposals.takeSubBatch(ballot(1), 200, 1e6)).firstSequence).toBe(next);
+});
+
 test('puts a command that exceeds the byte limit in a separate sub-batch', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2, 5_000), caller, 100);

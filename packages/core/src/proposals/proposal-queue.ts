@@ -277,6 +277,7 @@ export class ProposalQueue {
   onTick(nowMs: number): number {
     const { pending } = this;
     this.renewer.onTick(nowMs);
+    if (pending.count === 0) pending.ring.shrink();
     if (pending.queuedCount === 0) this.#window.endBurst();
     const { roundTripMs } = this.#window;
     return pending.refuseLate(nowMs, roundTripMs, this.#inFlight.executionMs, this.#renewSessionOf);

@@ -61,6 +61,10 @@ export interface Call extends WaitingCall {
 
 type CommandReader<T> = (bytes: Uint8Array, start: number, end: number) => T;
 
+const initialCapacity = 64;
+/** A ring of this capacity takes about 140 KB, which is not worth giving back. */
+const keptCapacityMax = 4_096;
+
 export class ProposalRing {
   /** Whether each command is queued, sent or done; see the constants in pending-commands.ts. */
   states = new Uint8Array(0);
@@ -83,7 +87,7 @@ export class ProposalRing {
   #capacity = 0;
 
   constructor() {
-    this.#allocate(64);
+    this.#allocate(initialCapacity);
   }
 
   indexOf(sequence: number): number {
@@ -103,6 +107,11 @@ export class ProposalRing {
       for (let s = head; s < tail; s += 1)
         array[s & (capacity - 1)] = oldArrays[i]?.[s & (oldCapacity - 1)];
     }
+  }
+
+  /** Gives back the memory that a burst has needed. The ring must be empty. */
+  shrink(): void {
+    if (this.#capacity > keptCapacityMax) this.#allocate(initialCapacity);
   }
 
   /** Stores the commands of a call, which must have at least one. */
