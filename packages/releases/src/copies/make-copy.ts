@@ -21,9 +21,6 @@ export interface MadeCopy {
   readonly graph: ImportGraph;
 }
 
-/** A build has it as a text file, because tools that shrink images delete `.ts` files. */
-const checksFile = `./inserted-checks.${import.meta.url.endsWith('.ts') ? 'ts' : 'txt'}`;
-
 let lastCopy: Promise<unknown> = Promise.resolve();
 
 /** `file` is a real path. Rejects with RSL_INVALID_MACHINE or RSL_UNSUPPORTED_ENVIRONMENT. */
@@ -94,6 +91,8 @@ class CopyMaker {
 
   /** Starts from the source, because a built file would give each build another release ID. */
   async #compileChecks(): Promise<string> {
+    // A build has it as a text file, because tools that shrink images delete `.ts` files.
+    const checksFile = `./inserted-checks.${import.meta.url.endsWith('.ts') ? 'ts' : 'txt'}`;
     const source = fs.readFileSync(new URL(checksFile, import.meta.url), 'utf8');
     const options = {
       loader: 'ts',
