@@ -176,17 +176,20 @@ test('fails if the client, session or peer address is already in use', async () 
   blocker.close();
 });
 
-test('does not execute a skipped slot, and replies with RSL_SLOT_SKIPPED', async () => {
-  // Slot 1 is the leader's initial empty batch, so commands start at slot 2.
-  const server = await start('--skip-slot', '2', '--skip-slot', '3').createGroup();
-  await server.waitForEvent('recovered');
-  const client = await RedisClient.connect(await server.clientPort());
-  const replies: unknown[] = [];
-  for (let i = 0; i < 6; i++) replies.push(await client.call('INCR', 'n'));
-  const skipped = replies.filter((reply) => JSON.stringify(reply).includes('RSL_SLOT_SKIPPED'));
-  expect(skipped).toHaveLength(2);
-  expect(replies.at(-1)).toBe(4);
+test('refuses to skip a slot that it has executed, and loses nothing', async () => {
+  const first = await start().createGroup();
+  const client = await RedisClient.connect(await first.clientPort());
+  for (let i = 0; i < 6; i++) await client.call('INCR', 'n');
   client.close();
+  first.signal('SIGTERM');
+  expect(await first.exitCode).toBe(0);
+
+  const refused = start('--skip-slot', '3');
+  expect(await refused.exitCode).toBe(2);
+  expect(await refused.waitForStderr()).toMatch(/RSL_INVALID_OPTION: .*executed slot 3/);
+  const secondClient = await RedisClient.connect(await start().clientPort());
+  expect(await secondClient.call('GET', 'n')).toBe('6');
+  secondClient.close();
 });
 
 test('exits with code 2 for invalid options', async () => {
