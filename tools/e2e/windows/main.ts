@@ -41,7 +41,9 @@ function programsOf(page: string): Map<string, string> {
 const checkReadme: Check = async (wine, cwd) => {
   await save(cwd, programsOf('README.md'));
   const output = /^```text\n([^]*?)^```$/m.exec(read('README.md'))?.[1];
-  assert.equal(await wine.run(cwd, 'bank.mjs'), output);
+  const [warning = '', ...lines] = (await wine.run(cwd, 'bank.mjs')).split('\n');
+  assert.match(warning, /\(event=no-module\)$/);
+  assert.equal(lines.join('\n'), output);
 };
 
 const checkTutorial: Check = async (wine, cwd) => {
