@@ -5,6 +5,9 @@ import { fileURLToPath } from 'node:url';
 
 export const versionsFolder = fileURLToPath(new URL('versions', import.meta.url));
 
+/** The released commits, oldest first. Every later commit must open what they wrote. */
+export const releasedCommits: readonly string[] = ['0fd7b2993', '1cecdd406'];
+
 /** The versions that have fixtures, oldest first. */
 export const listVersions = (): string[] =>
   fs.readdirSync(versionsFolder).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
