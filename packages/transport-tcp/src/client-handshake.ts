@@ -17,6 +17,8 @@ export interface ClientHello {
   readonly frameBytesMax: number;
   /** Set in the reply of a replica that refuses the connection. */
   readonly refusal?: ClientRefusalReason;
+  /** The sender's version of this handshake, if it is not ours. No other field is then read. */
+  readonly otherVersion?: number;
 }
 
 /** A refusal's code is its index in this list plus 1. */
@@ -50,15 +52,25 @@ const version = 1;
 const lineBreak = 0x0a0d; // CR LF, as a little-endian u16.
 const crcOffset = 12;
 
-export function encodeClientHello({ frameBytesMax, refusal }: ClientHello): Uint8Array {
+export function encodeClientHello(hello: ClientHello): Uint8Array {
+  const { frameBytesMax, otherVersion, refusal } = hello;
   const bytes = Buffer.alloc(clientHelloBytes);
   magic.copy(bytes);
-  bytes[4] = version;
+  bytes[4] = otherVersion ?? version;
   bytes.writeUInt16LE(lineBreak, 5);
   bytes[7] = refusal === undefined ? 0 : refusalReasons.indexOf(refusal) + 1;
   bytes.writeUInt32LE(frameBytesMax, 8);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, crcOffset)), crcOffset);
   return bytes;
+}
+
+/** Explains to a client why it cannot use a replica with another version of this handshake. */
+export function describeOtherVersion(replicaVersion: number): DialFailure {
+  const older = replicaVersion < version ? 'the members' : 'the client';
+  const description =
+    `the replica has handshake version ${replicaVersion}, but this client has ${version}; ` +
+    `upgrade RSL on ${older}`;
+  return { reason: 'incompatible', description };
 }
 
 export function createClientRefusal(reason: ClientRefusalReason): Refusal {
@@ -69,9 +81,8 @@ function decodeClientHello(bytes: Buffer): ClientHello {
   if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32LE(crcOffset)) {
     throw frameError('handshake: invalid checksum');
   }
-  if (bytes[4] !== version || bytes.readUInt16LE(5) !== lineBreak) {
-    throw frameError(`handshake: unsupported version ${bytes[4]}, expected ${version}`);
-  }
+  if (bytes[4] !== version) return { frameBytesMax: 0, otherVersion: bytes.readUInt8(4) };
+  if (bytes.readUInt16LE(5) !== lineBreak) throw frameError('handshake: no line break');
   const code = bytes.readUInt8(7);
   if (code !== 0) {
     const refusal = refusalReasons[code - 1];

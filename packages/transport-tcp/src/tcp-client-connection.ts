@@ -17,7 +17,11 @@ import {
   type SendQueue,
   zeroCopyBytesMin,
 } from '@rsl/peering';
-import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
+import {
+  type ClientHello,
+  describeClientRefusal,
+  describeOtherVersion,
+} from './client-handshake.ts';
 import type { Inbound } from './protocol-detector.ts';
 import type { TlsSession } from './tls/session.ts';
 
@@ -181,6 +185,8 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
+    if (hello.otherVersion !== undefined)
+      return this.#failDial(describeOtherVersion(hello.otherVersion));
     if (hello.refusal !== undefined) {
       this.#owner.context.counters.increment(`refusedBy.${hello.refusal}`);
       this.#failDial(describeClientRefusal(hello.refusal));

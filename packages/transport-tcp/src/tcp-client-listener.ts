@@ -185,6 +185,9 @@ export class TcpClientListener
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) throw frameError('expected a hello, got a refusal');
+    // The reply carries this replica's version, so that the client can name both.
+    if (hello.otherVersion !== undefined)
+      return connection.closeGracefully(encodeClientHello(this.limits));
     const client = new TcpClientConnection(connection.remote, this, this.#inbounds.get(connection));
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));

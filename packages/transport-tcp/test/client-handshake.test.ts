@@ -14,10 +14,12 @@ test('rejects a hello with any byte corrupted', () => {
   }
 });
 
-test('rejects another version, a missing line break, and a frame limit of 0', () => {
-  expect(() => new ClientHelloReader().push(helloWithVersion(2))).toThrow(
-    /unsupported version 2, expected 1/,
-  );
+test('reads only the version from a hello of another version', () => {
+  const { handshake } = new ClientHelloReader().push(helloWithVersion(2)) ?? {};
+  expect(handshake).toEqual({ frameBytesMax: 0, otherVersion: 2 });
+});
+
+test('rejects a missing line break, and a frame limit of 0', () => {
   const padded = Buffer.from(hello);
   padded[6] = 1;
   expect(() => new ClientHelloReader().push(withCrc(padded))).toThrow(invalidFrame);

@@ -1,4 +1,5 @@
 /** Tests the encoding and validation of client protocol messages. */
+import { FrameWriter } from '@rsl/core/src/codec/frame.ts';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -133,4 +134,19 @@ test('rejects an error without a code, a message and a known outcome', () => {
 test("a replica refuses a replica's message without parsing its JSON", () => {
   const frame = frameOf({ kind: 'denied', number: 1, error: {} as WireError });
   expect(() => readMessageFromClient(frame)).toThrow('unexpected denied message from a client');
+});
+
+test.each(['', '127.0.0.1:7001'])('names both versions for a welcome of version 0', (leader) => {
+  const out = new FrameWriter();
+  out.begin(4, clientMessageKinds.welcome, {
+    group: '0'.repeat(16),
+    configuration: 0,
+    fingerprint: 0,
+  });
+  out.fields.u16(1);
+  for (const limit of [1 << 20, 1 << 16, 1 << 26, 1 << 16]) out.fields.u32(limit);
+  for (const value of [leader, 'is up', '', 'ab'.repeat(8), '']) out.bytes(Buffer.from(value));
+  expect(() => readClientMessage(Buffer.concat(out.end()))).toThrow(
+    'client protocol 0, but this client has 1; upgrade RSL on the members',
+  );
 });

@@ -23,6 +23,7 @@ import {
   readFrame,
 } from '@rsl/core/protocol';
 import type { Credentials } from './credentials.ts';
+import { describeOlderReplica } from './version-mismatch.ts';
 
 export const clientProtocolVersion = 1;
 /** The channel number in the frame header. The core reserves it for this protocol. */
@@ -408,7 +409,12 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'hello':
       return readHello(fields, next);
     case 'welcome':
-      return readWelcome(fields, next);
+      try {
+        return readWelcome(fields, next);
+      } catch {
+        // A replica of a later version would have sent a refusal, so this one is older.
+        throw frameError(describeOlderReplica(clientProtocolVersion));
+      }
     case 'refused':
       return { kind, reason: textOf(next()) };
     case 'leader':

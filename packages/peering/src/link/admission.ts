@@ -74,19 +74,29 @@ export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReas
   return join.id === local.id ? 'own-id' : undefined;
 }
 
+/** Names the protocol versions of both sides, when they have none in common. */
+export function describeVersions({ versionMax, versionMin }: Handshake): string {
+  const theirs = versionMin === versionMax ? `${versionMin}` : `${versionMin} to ${versionMax}`;
+  const older = versionMax < protocolVersion ? 'the peer' : 'this replica';
+  const problem = `the peer has protocol version ${theirs}`;
+  return `${problem}, but this replica has ${protocolVersion}; upgrade RSL on ${older}`;
+}
+
 /** Refusals that are normal when both sides dial or join at once. Logged at the debug level. */
 const benignReasons: ReadonlySet<string> = new Set<RefusalReason>(['connected', 'busy']);
 
 /** Sends a refusal and closes the connection. */
 export function refuseConnection(
   connection: Connection,
-  { lane, link }: Handshake,
+  hello: Handshake,
   reason: RefusalReason,
   { context, limits }: LinkDeps,
 ): void {
   context.counters.increment(`refused.${reason}`);
   const { remote } = connection;
-  const { description } = refusalReasons[reason];
+  const { lane, link } = hello;
+  const description =
+    reason === 'version' ? describeVersions(hello) : refusalReasons[reason].description;
   const error = new RslError('RSL_PEER_REFUSED', `refused ${remote}: ${reason} (${description})`);
   const fields = { code: error.code, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
@@ -175,23 +185,25 @@ export function checkCertificate(
   return problem;
 }
 
-/**
- * Counts and logs a refusal or an invalid reply from a peer. `join` is set if the peer was
- * answering our join rather than our hello.
- */
+interface RefusalDetails {
+  /** Set if the peer was answering our join rather than our hello. */
+  readonly join?: { readonly group: string; readonly peer: number };
+  readonly responder?: Responder | undefined;
+  readonly description?: string;
+}
+
+/** Counts and logs a refusal or an invalid reply from a peer. */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,
   context: TransportContext,
-  join?: { readonly group: string; readonly peer: number },
-  responder?: Responder,
+  { join, responder, description = describeRefusal(reason, responder) }: RefusalDetails = {},
 ): void {
   // An unknown reason has the form `reason N`, where the peer chose N. Replace it with a fixed
   // name, so that a peer cannot create many different counters and log keys.
   const name = reason.startsWith('reason ') ? 'unknown' : reason;
   context.counters.increment(`refusedBy.${name}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
-  const description = describeRefusal(reason, responder);
   const error = new RslError(
     'RSL_PEER_REFUSED',
     `refused by ${source}: ${reason} (${description})`,

@@ -13,6 +13,7 @@ import {
 import {
   createHandshake,
   describeRefusal,
+  describeVersions,
   type LinkDeps,
   reportRefusedByPeer,
   checkWelcome,
@@ -160,6 +161,7 @@ export class Dialer implements ConnectionOwner {
       return;
     }
     const problem = checkWelcome(reply, { lane: 'votes', number: attempt.linkNumber });
+    if (problem === 'version') return this.#onOtherVersion(connection, reply);
     if (problem !== undefined) {
       reportRefusedByPeer(connection.remote, problem, this.#owner.linkDeps.context);
       this.#failAttempt(`invalid handshake reply: ${problem}`);
@@ -195,8 +197,16 @@ export class Dialer implements ConnectionOwner {
     context.counters.increment('dials');
   }
 
-  #onRefusal(connection: Connection, { reason, processId }: Handshake): void {
+  #onOtherVersion({ remote }: Connection, reply: Handshake): void {
+    const description = describeVersions(reply);
+    reportRefusedByPeer(remote, 'version', this.#owner.linkDeps.context, { description });
+    this.#failAttempt(description);
+  }
+
+  #onRefusal(connection: Connection, reply: Handshake): void {
+    const { reason, processId } = reply;
     const reasonName = refusalReasonOf(reason) ?? `reason ${reason}`;
+    if (reasonName === 'version') return this.#onOtherVersion(connection, reply);
     const { context } = this.#owner.linkDeps;
     reportRefusedByPeer(connection.remote, reasonName, context);
     // The refusal `connected` means that the peer already has a link to this process.

@@ -362,7 +362,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #onRefusal({ link }: Channel, reason: string, responder: Responder | undefined): void {
     const { context, local } = this.#owner;
     const join = { group: local.group, peer: this.id };
-    reportRefusedByPeer(link.votesLane.remote, reason, context, join, responder);
+    reportRefusedByPeer(link.votesLane.remote, reason, context, { join, responder });
     this.#scheduleRetry(describeRefusal(reason, responder));
   }
 

@@ -23,6 +23,7 @@ export interface Principal {
 const refusalMessages = {
   'auth-failed': 'refused a client that failed to authenticate',
   'auth-overloaded': 'refused a client because too many passwords are waiting to be checked',
+  'client-too-old': 'refused a client with an older protocol version; upgrade RSL on the client',
   'auth-timeout': 'closed a client connection that took too long to log in',
   'permission-denied': 'refused a client that lacks a role',
   'foreign-session': "refused a client's use of another user's session",

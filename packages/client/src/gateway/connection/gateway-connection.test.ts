@@ -531,3 +531,10 @@ test('logs an invalid frame that had to wait for its turn', async () => {
   for (let i = 0; i < 3; i += 1) await turn();
   expect([logRefusal.mock.calls[0]?.[0], state.closeCount]).toEqual(['frame-failed', 1]);
 });
+
+test('tells a client of an earlier protocol version both versions', () => {
+  const { sent, receive } = createFixture();
+  receive({ kind: 'hello', version: 0, group: 'tested' });
+  const reason = expect.stringMatching(/protocol 1, but this client has 0; upgrade RSL on the cl/);
+  expect(sent).toEqual([{ kind: 'refused', reason }]);
+});

@@ -10,6 +10,7 @@ import {
   type LeaderHint,
   readMessageFromClient,
 } from '../../protocol/client-messages.ts';
+import { describeOlderClient } from '../../protocol/version-mismatch.ts';
 import { toWireError } from '../../protocol/wire-error.ts';
 import type { Principal, RefusalEvent } from '../access/access-control.ts';
 import { ConnectionWatches } from '../watches/connection-watches.ts';
@@ -158,8 +159,10 @@ export class GatewayConnection implements ClientConnectionEvents {
         : `group "${localGroup}"`;
       const reason =
         group === localGroup
-          ? `a replica with client protocol ${clientProtocolVersion}, not ${version}`
+          ? describeOlderClient(clientProtocolVersion, version)
           : `a replica of ${localGroupLabel}, not "${group.slice(0, 128)}"`;
+      const versions = { clientVersion: version, replicaVersion: clientProtocolVersion };
+      if (group === localGroup) access.logRefusal('client-too-old', connection.remote, versions);
       this.#replies.send({ kind: 'refused', reason });
       return this.end();
     }
