@@ -9,7 +9,7 @@ import {
   zeroBallot,
 } from '@rsl/core/protocol';
 import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
-import { emptyRestoredState } from '@rsl/core/src/paxos/protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { allCompatible } from '@rsl/fixtures/config-change/capabilities.ts';
 import {
   member,

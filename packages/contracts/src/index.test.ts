@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import {
   type Clauses,
-  clauseHolds,
   ensures,
   ensuresAll,
   invariant,
@@ -63,7 +62,6 @@ test('does not throw if a contract holds or does not apply', () => {
     ),
   ).toBeUndefined();
   expect(catchError(() => ensuresAll(clauses, () => -3))).toBeUndefined();
-  expect(clauseHolds(clauses['x-5 even numbers are positive'] ?? (() => false), -3)).toBe(true);
 });
 
 test.runIf(CONTRACTS)('old captures the value on entry', () => {

@@ -80,12 +80,6 @@ export function unreachable(value: never): never {
   throw new TypeError(`unreachable: ${JSON.stringify(value)}`);
 }
 
-/** Returns true if the clause holds or does not apply. Used in tests of clause tables. */
-export function clauseHolds<T>(clause: Clause<T>, subject: T): boolean {
-  if (typeof clause === 'function') return clause(subject);
-  return !clause.when(subject) || clause.holds(subject);
-}
-
 /** A hook for tools, called on every check. `applied` is false if `when` returned false. */
 export type ContractListener = (contract: string, applied: boolean) => void;
 

@@ -168,7 +168,6 @@ export interface EngineCalls {
   ): Promise<'created' | 'already-exists'>;
   /** Sets the user-defined values that future 1a, heartbeat and 2b messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
-  setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   /** See `ReportChannel`. */
   sendReport(to: ReplicaId, message: ReportMessage): Promise<void>;
   /** Sets the report that future status requests carry. If `isUrgent`, sends requests now. */

@@ -41,19 +41,3 @@ export const layout = {
   /** Flags a record whose value is corrupt. It appears only in the output of the addon's `scan`. */
   lostFlag: 1,
 } as const;
-
-/** Returns the contents of `native/layout.h`. */
-export function generateLayoutHeader(): string {
-  const lines = Object.entries(layout).map(([name, value]) => {
-    const digits = typeof value === 'bigint' ? `0x${value.toString(16)}` : String(value);
-    return `constexpr std::uint64_t ${name} = ${digits};`;
-  });
-  return `// Generated from src/layout.ts by \`npm run check -- nvm-model --layout\`. Do not edit.
-#pragma once
-#include <cstdint>
-
-namespace rsl::layout {
-${lines.join('\n')}
-}  // namespace rsl::layout
-`;
-}

@@ -16,10 +16,9 @@ const coreVersion: string = createRequire(import.meta.url)('@rsl/core/package.js
 const longWait = { timeout: 120_000 };
 afterEach(() => void (process.exitCode = undefined));
 
-test('status and can-stop show a group on hosts, and leave its metadata alone', async () => {
+test('status and can-stop show a group on hosts', async () => {
   const hosts = await TestHosts.start(3);
-  const node = await hosts.createGroup('shop', 1n);
-  hosts.node(2, 'shop').replica.setMetadata('mine');
+  await hosts.createGroup('shop', 1n);
   const at = ['--group', 'shop', '--address', hosts.places.address(1)];
   expect(await rslJson('can-stop', '3', '--wait', '120', ...at)).toMatchObject({ canStop: true });
   const runtime = `Node ${process.versions.node}`;
@@ -28,9 +27,6 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
   const overview = { health: { kind: 'healthy' }, members: [reported, reported, reported] };
   await expect.poll(() => rslJson('status', ...at), longWait).toMatchObject({ overview });
   expect(process.exitCode).toBe(0);
-  expect(await node.replica.peerReports()).toContainEqual(
-    expect.objectContaining({ id: 2, metadata: 'mine' }),
-  );
 
   await hosts.host(3).close();
   await expect.poll(() => rsl('status', ...at), longWait).toContain('sees it: degraded');

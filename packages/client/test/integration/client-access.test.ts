@@ -28,7 +28,8 @@ import {
   readClientMessage,
 } from '../../src/protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../../src/protocol/query-batch.ts';
-import { decodeSessions, encodeSessions } from '@rsl/core/src/sessions/session-table-codec.ts';
+import { decodeSessions } from '@rsl/core/src/sessions/session-table-codec.ts';
+import { encodeSessions } from '@rsl/fixtures/core/encode-sessions.ts';
 import { SessionTable } from '@rsl/core/src/sessions/session-table.ts';
 import { bytesOf, Cluster, clock, until } from '@rsl/fixtures/core/cluster.ts';
 

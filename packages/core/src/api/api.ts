@@ -350,11 +350,6 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   setVotePayload(payload: bigint | number): void;
   /**
-   * Sets UTF-8 text that the members receive with this replica's status; see `peerReports`. It is
-   * neither stored nor replicated, and needs no quorum. Throws RSL_INVALID_OPTION beyond 16 KiB.
-   */
-  setMetadata(metadata: string | undefined): void;
-  /**
    * Resolves with the last report of each other member, even one that is now down, and of each
    * connected replica that is joining. Sends no message. Rejects with RSL_CLOSED if this replica
    * has stopped.

@@ -74,8 +74,6 @@ export interface PeerReport {
   /** How long the peer has left a newer request unanswered, or 0 if no request is pending. */
   readonly unansweredMs: number;
   readonly executedThrough: Slot;
-  /** The text that the peer passed to `setMetadata`. Only members receive it. */
-  readonly metadata: string | undefined;
 }
 
 /** The status of a replica at one instant, as a JSON-serializable object. */

@@ -1,5 +1,6 @@
 /** Tests waiting, deadlines and limits in `ReadBarriers`. */
-import { expect, test } from 'vitest';
+import { SeededMap } from '@rsl/bytes';
+import { expect, test, vi } from 'vitest';
 import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { ReadBarriers } from './read-barriers.ts';
@@ -47,19 +48,22 @@ test('fails a read at its deadline and reports the slot that was not reached', a
   const leaderless = barriers.waitForRead(1_000, undefined);
   barriers.expire(1_000);
   expect(await peek(leaderless)).toBe('RSL_NOT_LEADER');
-  expect([barriers.waiterCount, barriers.awaitedSlotCount]).toEqual([0, 0]);
+  expect(barriers.waiterCount).toBe(0);
 });
 
 test('both kinds of read share one limit, and an abort frees capacity', async () => {
   const barriers = createBarriers(2);
   const controller = new AbortController();
+  const set = vi.spyOn(SeededMap.prototype, 'set');
   const far = barriers.waitForSlot(2 ** 40, 1_000, controller.signal);
+  const waitersBySlot = set.mock.contexts[0] as SeededMap<number, unknown>;
+  set.mockRestore();
   void barriers.waitForRead(1_000, undefined);
   const refused = barriers.waitForSlot(5, 1_000, undefined);
   await expect(refused).rejects.toMatchObject({ code: 'RSL_OVERLOADED', limit: 'pendingReadsMax' });
   controller.abort();
   await expect(far).rejects.toMatchObject({ code: 'RSL_ABORTED' });
-  expect(barriers.awaitedSlotCount).toBe(0);
+  expect(waitersBySlot.size).toBe(0);
   expect(await peek(barriers.waitForSlot(5, 1_000, undefined))).toBe('pending');
   const late = barriers.waitForSlot(5, 1_000, controller.signal);
   await expect(late).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });

@@ -45,10 +45,6 @@ export class ReadBarriers {
     return this.#waiterCount;
   }
 
-  get awaitedSlotCount(): number {
-    return this.#waitersBySlot.size;
-  }
-
   /** Waits until reading the local state is linearizable. */
   waitForRead(deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
     return this.#wait(undefined, deadlineMs, signal, (waiter) => this.#queued.push(waiter));

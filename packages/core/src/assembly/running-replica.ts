@@ -18,7 +18,7 @@ import type { ReplicaHistograms, ReplicaMetrics } from '../api/replica-metrics.t
 import type { ReplicaOptions } from '../api/replica-options.ts';
 import type { PeerReport, ReplicaStatus } from '../api/replica-status.ts';
 import type { SkipProgress, SkipSlotOptions } from '../api/skips.ts';
-import { metadataBytesMax } from '../codec/status-codec.ts';
+import { reportBytesMax } from '../codec/status-codec.ts';
 import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
@@ -342,15 +342,9 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#votePayload.set(payload);
   }
 
-  setMetadata(metadata: string | undefined): void {
-    const bytes = encodeText('metadata', metadata, metadataBytesMax);
-    // Ignore errors: the call fails only if the replica has stopped and no longer answers peers.
-    this.#context.engine.call('setMetadata', bytes).catch(() => {});
-  }
-
   /** See `ReportChannel`. */
   sendReport(to: ReplicaId, text?: string): void {
-    encodeText('report', text, metadataBytesMax); // Checks the size.
+    encodeText('report', text, reportBytesMax); // Checks the size.
     const kind = text === undefined ? 'report-request' : 'report-reply';
     this.#context.engine.call('sendReport', to, { kind, text }).catch(() => {});
   }

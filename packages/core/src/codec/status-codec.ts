@@ -13,7 +13,7 @@ import { DigestHistory } from './digest-history.ts';
 import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
 import { readCookie, writeCookie } from './message-codec.ts';
 
-export const metadataBytesMax = 16 * 1024;
+export const reportBytesMax = 16 * 1024;
 
 /** Identifies a request. The reply echoes it, so that the requester can time the round trip. */
 export interface StatusRequestId {
@@ -143,7 +143,7 @@ export interface StatusReply extends Capabilities {
   readonly election: ElectionStatus | undefined;
   /** The sender's checksums of executed slots. Omitted if the requester is already up to date. */
   readonly checksums: ChecksumHistory | undefined;
-  /** The text passed to `setMetadata`, as UTF-8. Omitted unless the requester is a member. */
+  /** Nothing sets or uses this text. It keeps its place, so that the later fields keep theirs. */
   readonly metadata?: Uint8Array | undefined;
   readonly evidence?: Evidence | undefined;
   /** Names the sender's JavaScript runtime, processor and locale; see `jsRuntime.describe`. */
@@ -267,11 +267,10 @@ export function writeText(text: Uint8Array | undefined, out: ByteWriter): void {
   if (text !== undefined) out.raw(text);
 }
 
-/** Reads a peer's metadata or report. */
+/** Reads a peer's report. */
 export function readText(reader: ByteReader): Uint8Array | undefined {
   const length = reader.u16();
-  if (length > metadataBytesMax)
-    throw frameError(`a peer's metadata or report has ${length} bytes`);
+  if (length > reportBytesMax) throw frameError(`a peer's report has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.
   return length === 0 ? undefined : new Uint8Array(reader.raw(length));
 }

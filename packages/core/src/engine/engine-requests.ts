@@ -13,12 +13,11 @@ export const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
   'peerReports',
   'sendReport',
   'setHeapReport',
-  'setMetadata',
 ]);
 
 export function createCalls(components: EngineComponents): EngineCalls {
   const { groupCreator, clock, election, health, heapRelay, lifecycle, outcomeWriter } = components;
-  const { poller, releases, responder, send, skipAgreement, transferCalls, userData } = components;
+  const { poller, releases, send, skipAgreement, transferCalls, userData } = components;
   return {
     transfer: (call) => transferCalls.add(call),
     cancelTransfer: async (id) => transferCalls.cancel(id),
@@ -29,9 +28,6 @@ export function createCalls(components: EngineComponents): EngineCalls {
     setElectionPolicy: (policy) => election.setPolicy(policy),
     awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
     setUserData: async (values) => void Object.assign(userData, values),
-    setMetadata: async (metadata) => {
-      responder.metadata = metadata;
-    },
     sendReport: async (to, message) => (lifecycle.isStopped ? undefined : send(to, message)),
     setHeapReport: async (report, isUrgent) => {
       heapRelay.ownReport = report;

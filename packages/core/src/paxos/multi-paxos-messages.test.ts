@@ -1,6 +1,6 @@
 /** Tests how `MultiPaxos` responds to each kind of message in each role. */
 import { expect, test } from 'vitest';
-import { emptyRestoredState } from './protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { MultiPaxos } from './multi-paxos.ts';
 import type { Message } from './messages.ts';
 import {

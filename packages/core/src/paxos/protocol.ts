@@ -1,5 +1,5 @@
 /** The interface through which the engine, which does all of the I/O, drives the protocol. */
-import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
+import type { Ballot, LeaderView } from './ballot.ts';
 import type { Effect } from './effect.ts';
 import type { FollowerView } from './follower-progress.ts';
 import type { Input } from './input.ts';
@@ -94,17 +94,6 @@ export interface RestoredState {
    */
   readonly isAwaitingSnapshot?: true;
 }
-
-/** The state of a replica with a newly created log. */
-export const emptyRestoredState: RestoredState = {
-  promised: zeroBallot,
-  votes: new Map(),
-  decided: new Map(),
-  lost: new Map(),
-  firstSlot: 1,
-  decidedThrough: 0,
-  leaseMs: 0,
-};
 
 /** Identifies an acceptor. `store` is a random ID that each new log receives. */
 export interface Identity {

@@ -1,7 +1,7 @@
 /** Tests the state in which the roles start. */
 import { expect, test } from 'vitest';
 import { group, settingsOf } from '../../test/paxos/fixture.ts';
-import { emptyRestoredState } from './protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { createRoles } from './roles.ts';
 
 test('a restarted member knows that the slots before its configuration are decided', () => {

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { execute, openSession } from '../../test/session-table-fixture.ts';
 import { SessionTable } from './session-table.ts';
-import { decodeSessions, encodeSessions } from './session-table-codec.ts';
+import { decodeSessions } from './session-table-codec.ts';
+import { encodeSessions } from '@rsl/fixtures/core/encode-sessions.ts';
 
 const invalidFrame: unknown = expect.objectContaining({ code: 'RSL_FRAME_INVALID' });
 

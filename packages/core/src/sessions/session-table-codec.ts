@@ -15,7 +15,7 @@
  *   gaps      list of u8: `SessionState.gaps`, big-endian and without leading zeros
  *   chunk     u64 first sequence number; list of u32 end offset; the results
  */
-import { ByteReader, ByteWriter } from '../codec/bytes.ts';
+import { ByteReader, type ByteWriter } from '../codec/bytes.ts';
 import { frameError } from '../errors/errors.ts';
 import { readOwner, writeOwner } from './control.ts';
 import { lastSequenceOf, SessionState } from './session-state.ts';
@@ -25,13 +25,7 @@ import { SessionTable } from './session-table.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
-export function encodeSessions(sessions: SessionTable): Uint8Array {
-  const out = new ByteWriter();
-  writeSessions(sessions, out);
-  return out.copy();
-}
-
-/** Like `encodeSessions`, but appends to `out`, which avoids copying a large table. */
+/** Appends the table to `out`, which avoids copying a large table. */
 export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   const sessionList = [...sessions.all()];
   out.u64(sessions.leaderTimeMs);

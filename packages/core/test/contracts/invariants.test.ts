@@ -2,7 +2,8 @@
  * Shows that each Paxos invariant can fail: state invariants on mismatched components of valid
  * replicas, and step invariants on pairs of states that no valid step connects.
  */
-import { type Clause, type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clause, Clauses } from '@rsl/contracts';
+import { clauseHolds } from './clause-holds.ts';
 import { expect, test } from 'vitest';
 import {
   type PaxosState,
@@ -13,7 +14,8 @@ import {
   stepInvariants,
 } from '../../src/paxos/contracts/invariants.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
-import { emptyRestoredState, type RestoredState } from '../../src/paxos/protocol.ts';
+import type { RestoredState } from '../../src/paxos/protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { MultiPaxos } from '../../src/paxos/multi-paxos.ts';
 import { ballot, batch, group, phase2a, settingsOf, stop } from '../paxos/fixture.ts';
 import { createLeader } from '../paxos/replica-fixture.ts';

@@ -2,7 +2,7 @@
 import { Election } from '../../src/paxos/election/election.ts';
 import { Executor } from '../../src/paxos/executor.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
-import { emptyRestoredState } from '../../src/paxos/protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
 import { createRoles } from '../../src/paxos/roles.ts';
 import { ValueCache } from '../../src/paxos/learning/value-cache.ts';

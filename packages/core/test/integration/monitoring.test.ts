@@ -1,4 +1,4 @@
-/** Tests what a replica offers to monitoring: peer reports, metadata and histograms. */
+/** Tests what a replica offers to monitoring: peer reports and histograms. */
 import type { ReportChannel } from '@rsl/core/internal';
 import { bytesOf, clock, Cluster, clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -16,17 +16,6 @@ const pass = (ms: number): Promise<void> => new Promise((resolve) => clock.sched
 const reportOf = async (id: number) =>
   (await cluster.replica(1).peerReports()).find((report) => report.id === id);
 
-test('the largest metadata reaches the members, and can be removed', async () => {
-  const metadata = 'é'.repeat(8_192);
-  cluster.replica(2).setMetadata(metadata);
-  expect(() => cluster.replica(2).setMetadata(`${metadata}x`)).toThrow(/at most 16384 bytes/);
-  await pass(600);
-  expect((await reportOf(2))?.metadata).toBe(metadata);
-  cluster.replica(2).setMetadata(undefined);
-  await pass(600);
-  expect(await reportOf(2)).toMatchObject({ metadata: undefined });
-});
-
 /** Has member 1 ask member 2 for a report, and resolves with what arrives. */
 function exchangeReport(text: string): Promise<unknown> {
   const channelOf = (id: number) => cluster.replica(id) as unknown as ReportChannel;
@@ -35,21 +24,16 @@ function exchangeReport(text: string): Promise<unknown> {
   return new Promise((resolve) => channelOf(1).on('report', resolve));
 }
 
-test('the largest report reaches the member that asks, and leaves the metadata alone', async () => {
+test('the largest report reaches the member that asks', async () => {
   const text = 'x'.repeat(16_384);
-  cluster.replica(2).setMetadata('mine');
   expect(await exchangeReport(text)).toEqual({ from: 2, text });
-  await pass(600);
-  expect((await reportOf(2))?.metadata).toBe('mine');
 });
 
 test('the last report of a silent member remains, and shows the silence', async () => {
-  cluster.replica(2).setMetadata('last');
   await pass(600);
   cluster.shouldDeliver = (from) => from !== 2;
   await pass(2_000);
   const report = await reportOf(2);
-  expect(report?.metadata).toBe('last');
   expect(report?.ageMs).toBeGreaterThanOrEqual(2_000);
   expect(report?.unansweredMs).toBeGreaterThan(1_400);
   expect((await reportOf(3))?.unansweredMs).toBeLessThan(100);
@@ -60,7 +44,6 @@ if (!clusterMode.useWorker) {
   test('monitoring does not wake a quiescent group', async () => {
     const replica = cluster.replica(1);
     await until('quiescence', () => replica.status().isQuiescent);
-    replica.setMetadata('idle');
     await replica.peerReports();
     await exchangeReport('idle');
     expect(replica.status().isQuiescent).toBe(true);

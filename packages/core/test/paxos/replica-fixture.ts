@@ -2,7 +2,8 @@
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { type RestoredState, emptyRestoredState } from '../../src/paxos/protocol.ts';
+import type { RestoredState } from '../../src/paxos/protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { MultiPaxos } from '../../src/paxos/multi-paxos.ts';
 import {
   ballot,

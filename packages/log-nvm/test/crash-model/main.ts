@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { compile } from '@rsl/addon/build';
-import { generateLayoutHeader } from '../../src/layout.ts';
+import { generateLayoutHeader } from '../layout-header.ts';
 import { type Edit, mutants } from './mutants.ts';
 
 const packageFolder = fileURLToPath(new URL('../../', import.meta.url));

@@ -85,10 +85,6 @@ export class SnapshotProtocol implements Protocol {
     return this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle;
   }
 
-  get fetchState(): SnapshotFetcher['state'] {
-    return this.#fetcher.state;
-  }
-
   /** Snapshot bytes that were requested but are not yet written. */
   get unwrittenBytes(): number {
     return this.#fetcher.unwrittenBytes;

@@ -6,6 +6,7 @@ import type { SnapshotMeta } from '@rsl/core/protocol';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { propertyTimeoutMs, propertyRuns } from './property-runs.ts';
 import { type TestNode, TestCluster } from './test-cluster.ts';
+import { fetchStateOf } from './fetch-state.ts';
 
 const size = 12_000;
 const options = {
@@ -84,7 +85,7 @@ class InvariantChecker {
     expect(reads.length).toBeLessThanOrEqual(options.readsMax);
     expect(service.openReaders).toBeLessThanOrEqual(this.#cluster.options.pinsMax);
     // The protocol executes nothing during an install, and resumes afterwards.
-    assert.equal(inner.isLoading, wrapper.fetchState === 'installing');
+    assert.equal(inner.isLoading, fetchStateOf(wrapper) === 'installing');
   }
 
   /** Also checks that a partial copy is not abandoned while a source has long been reachable. */

@@ -9,6 +9,7 @@ import { FakeProtocol } from './fake-protocol.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { createWrapperContext } from './wrapper-context.ts';
 import { membershipOf } from './test-cluster.ts';
+import { fetchStateOf } from './fetch-state.ts';
 
 const options = resolveProtocolOptions();
 const membership = membershipOf([1, 2, 3]);
@@ -89,7 +90,7 @@ class Joiner {
     this.offer(2, meta);
     this.offer(2, meta); // The fetcher sends a query of its own.
     this.wait(options.offerWaitMs);
-    expect(this.wrapper.fetchState).toBe('copying');
+    expect(fetchStateOf(this.wrapper)).toBe('copying');
     return this;
   }
 
@@ -98,7 +99,7 @@ class Joiner {
     this.reply();
     expect(this.inner.dispatchedThrough).toBe(1);
     this.wait(50);
-    expect(this.wrapper.fetchState).toBe('idle');
+    expect(fetchStateOf(this.wrapper)).toBe('idle');
   }
 }
 
@@ -186,6 +187,6 @@ test('cancels the download if its own vote supplies the first slot', () => {
   const joiner = new Joiner().startDownload();
   joiner.inner.decide(1);
   joiner.wait(50);
-  expect(joiner.wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(joiner.wrapper)).toBe('idle');
   expect(joiner.request()).toEqual(['learn-request']);
 });

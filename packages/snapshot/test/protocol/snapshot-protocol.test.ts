@@ -17,6 +17,7 @@ import { createWrapperContext } from './wrapper-context.ts';
 import { FakeProtocol } from './fake-protocol.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { membershipOf } from './test-cluster.ts';
+import { fetchStateOf } from './fetch-state.ts';
 
 const membership = membershipOf([1, 2, 3]);
 const value = { bytes: Uint8Array.of(1), checksum: 0 };
@@ -176,7 +177,7 @@ test('reports an install to the protocol once, followed by the buffered inputs i
 
   const install = { kind: 'snapshot-installed', slot: 100, membership };
   expect(fixture.inputsSince(before)).toEqual([install, loaded, ...buffered]);
-  expect(fixture.wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(fixture.wrapper)).toBe('idle');
   fixture.respond(installed);
   expect(fixture.inputsSince(before)).toHaveLength(2 + buffered.length);
 });
@@ -189,7 +190,7 @@ test('delivers the buffered inputs and looks for another snapshot if an install 
   fixture.respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
 
   expect(fixture.inputsSince(before)).toEqual([loaded, { kind: 'read', read: 1 }]);
-  expect(fixture.wrapper.fetchState).toBe('discovering');
+  expect(fetchStateOf(fixture.wrapper)).toBe('discovering');
 });
 
 test('does not retry a local snapshot that failed to install, even if it is still listed', () => {
@@ -199,9 +200,9 @@ test('does not retry a local snapshot that failed to install, even if it is stil
   // The needed slot is learned from a peer's log after all.
   fixture.inner.dispatchedThrough = 11;
   fixture.step({ kind: 'tick' });
-  expect(fixture.wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(fixture.wrapper)).toBe('idle');
   fixture.reportBehind(12);
-  expect(fixture.wrapper.fetchState).toBe('discovering');
+  expect(fetchStateOf(fixture.wrapper)).toBe('discovering');
   expect(fixture.requests.filter(({ kind }) => kind === 'install')).toHaveLength(1);
 });
 
@@ -216,7 +217,7 @@ test('ignores late store responses for an abandoned copy', () => {
     fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: false });
     fixture.nowMs += 10;
     fixture.step({ kind: 'tick' });
-    expect(fixture.wrapper.fetchState).toBe('copying');
+    expect(fetchStateOf(fixture.wrapper)).toBe('copying');
     return lastCopyId();
   };
   const first = startCopy(11);

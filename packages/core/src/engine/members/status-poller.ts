@@ -86,7 +86,6 @@ export class StatusPoller implements Component {
       ageMs: wholeMs(nowMs - receivedAtMs),
       unansweredMs: wholeMs(this.unansweredMsOf(id, nowMs) ?? 0),
       executedThrough: reply.executedThrough,
-      metadata: reply.metadata && Buffer.from(reply.metadata).toString(),
     }));
   }
 

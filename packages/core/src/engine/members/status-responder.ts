@@ -21,8 +21,6 @@ interface StatusResponderDeps extends EngineContext {
 
 export class StatusResponder {
   readonly #deps: StatusResponderDeps;
-  /** Sent to the members with each reply; see `Replica.setMetadata`. */
-  metadata: Uint8Array | undefined;
 
   constructor(deps: StatusResponderDeps) {
     this.#deps = deps;
@@ -59,7 +57,6 @@ export class StatusResponder {
       votePayload: userData.votePayload,
       election: tracker.hasMemberId(to) ? this.ownElectionStatus : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
-      metadata: tracker.hasMemberId(to) ? this.metadata : undefined,
       evidence,
       jsRuntime: installed.jsRuntime,
       lastSlot: executionLimit.lastSlot,

@@ -1,5 +1,6 @@
 /** Shows that each adoption clause passes for a valid adoption and fails for an invalid one. */
-import { type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clauses } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import { expect, test } from 'vitest';
 import { ballot, batch } from '../../../test/paxos/fixture.ts';
 import type { SlotReport } from '../messages.ts';

@@ -1,6 +1,7 @@
 /** Shows that the invariants hold for valid replicas and fail for inconsistent ones. */
 import { expect, test } from 'vitest';
-import { type Clause, clauseHolds } from '@rsl/contracts';
+import type { Clause } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import {
   type PaxosState,
   capturePaxosState,
@@ -10,7 +11,8 @@ import {
   stepInvariants,
 } from './invariants.ts';
 import { Outbox } from '../outbox.ts';
-import { emptyRestoredState, type RestoredState } from '../protocol.ts';
+import type { RestoredState } from '../protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { MultiPaxos } from '../multi-paxos.ts';
 import { ballot, batch, group, phase2a, settingsOf, stop } from '../../../test/paxos/fixture.ts';
 import { createLeader } from '../../../test/paxos/replica-fixture.ts';

@@ -1,5 +1,6 @@
 /** Shows that each clause on becoming leader passes for a valid step and fails for a bad one. */
-import { type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clauses } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import { expect, test } from 'vitest';
 import { batch } from '../../../test/paxos/fixture.ts';
 import { leadClauses, type NewLeaderState } from './lead.ts';

@@ -1,5 +1,6 @@
 /** Shows that each 1a clause passes for valid steps and fails for an invalid one. */
-import { type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clauses } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import { expect, test } from 'vitest';
 import { ballot, batch, phase1a, phase1b } from '../../../test/paxos/fixture.ts';
 import type { Effect } from '../effect.ts';

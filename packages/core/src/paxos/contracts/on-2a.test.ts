@@ -1,5 +1,6 @@
 /** Shows that each 2a clause passes for valid steps and fails for an invalid one. */
-import { type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clauses } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import { expect, test } from 'vitest';
 import { ballot, batch, phase2a, phase2b } from '../../../test/paxos/fixture.ts';
 import type { Effect } from '../effect.ts';

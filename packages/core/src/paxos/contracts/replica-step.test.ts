@@ -1,5 +1,6 @@
 /** Shows that each step clause passes for valid steps and fails for an invalid one. */
-import { type Clauses, clauseHolds } from '@rsl/contracts';
+import type { Clauses } from '@rsl/contracts';
+import { clauseHolds } from '../../../test/contracts/clause-holds.ts';
 import { expect, test } from 'vitest';
 import {
   ballot,
@@ -13,7 +14,7 @@ import type { Effect } from '../effect.ts';
 import { type PaxosState, capturePaxosState } from './invariants.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { VolatileMessage } from '../messages.ts';
-import { emptyRestoredState } from '../protocol.ts';
+import { emptyRestoredState } from '@rsl/fixtures/core/empty-restored-state.ts';
 import { MultiPaxos } from '../multi-paxos.ts';
 import { type PaxosStep, stepClauses } from './replica-step.ts';
 

@@ -5,7 +5,8 @@ import { checkSubBatches, encodeSubBatch } from '../../../src/codec/sub-batch.ts
 import { isRslError } from '../../../src/errors/errors.ts';
 import { decodeControl, encodeControl } from '../../../src/sessions/control.ts';
 import { SessionTable } from '../../../src/sessions/session-table.ts';
-import { decodeSessions, encodeSessions } from '../../../src/sessions/session-table-codec.ts';
+import { decodeSessions } from '../../../src/sessions/session-table-codec.ts';
+import { encodeSessions } from '@rsl/fixtures/core/encode-sessions.ts';
 import { execute } from '../../session-table-fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
 

@@ -23,7 +23,7 @@ import type {
 import { decodeSessionKey, encodeControl } from '../../../src/sessions/control.ts';
 import { sessionCapacityOf, sessionLimits } from '../../../src/sessions/session-limits.ts';
 import { sessionIdOf, parseSessionId, type SessionKey } from '../../../src/sessions/session-key.ts';
-import { encodeSessions } from '../../../src/sessions/session-table-codec.ts';
+import { encodeSessions } from '@rsl/fixtures/core/encode-sessions.ts';
 import { ballot } from '../../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
 import {

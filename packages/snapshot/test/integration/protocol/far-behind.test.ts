@@ -7,6 +7,7 @@ import {
   TestCluster,
   type TestClusterOptions,
 } from '../../protocol/test-cluster.ts';
+import { fetchStateOf } from '../../protocol/fetch-state.ts';
 
 const size = 100_000;
 
@@ -50,7 +51,7 @@ test('a lagging replica fetches a snapshot, installs it, and learns the slots af
   expect(
     inputKindsOf(cluster.lagging).filter((kind) => kind === 'snapshot-installed'),
   ).toHaveLength(1);
-  expect(cluster.lagging.wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(cluster.lagging.wrapper)).toBe('idle');
   // The source receives `done` and closes the snapshot.
   cluster.run(100);
   expect(cluster.node(2).service.openReaders).toBe(0);
@@ -100,7 +101,7 @@ test('does not report no-source for a slow copy that makes progress', () => {
   const options = { noSourceMs, bytesPerSecondMax: 2_000 };
   const cluster = createLaggingCluster({ replicas: 3, options });
   cluster.run(3 * noSourceMs);
-  expect(cluster.lagging.wrapper.fetchState).toBe('copying');
+  expect(fetchStateOf(cluster.lagging.wrapper)).toBe('copying');
   expect(cluster.lagging.service.requests.some(({ kind }) => kind === 'no-source')).toBe(false);
 });
 
@@ -126,7 +127,7 @@ test('fetches from the leader if no follower has a snapshot', () => {
 
 test('passes protocol messages through during a fetch, so that the replica can vote', () => {
   const cluster = createLaggingCluster({ replicas: 3 });
-  cluster.runUntil(() => cluster.lagging.wrapper.fetchState === 'copying', 5_000);
+  cluster.runUntil(() => fetchStateOf(cluster.lagging.wrapper) === 'copying', 5_000);
   const message = { kind: 'decided', ballot: { configuration: 1, round: 1, proposer: 1 } } as const;
   const input = { kind: 'message', from: 1, message: { ...message, base: 1, decidedThrough: 1 } };
 
@@ -421,7 +422,7 @@ test('does not install a snapshot whose slots were learned during the copy', () 
   cluster.run(10_000);
   const kinds = cluster.lagging.service.requests.map(({ kind }) => kind);
   expect(kinds).not.toContain('install');
-  expect(cluster.lagging.wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(cluster.lagging.wrapper)).toBe('idle');
 });
 
 test('completes a fetch despite lost, duplicated and delayed messages', () => {
@@ -445,14 +446,14 @@ test('a leader that does not save copies a follower’s snapshot without install
     true,
   );
   expect(cluster.node(1).service.requests.map(({ kind }) => kind)).not.toContain('install');
-  expect(cluster.node(1).wrapper.fetchState).toBe('idle');
+  expect(fetchStateOf(cluster.node(1).wrapper)).toBe('idle');
 });
 
 test('a source replies with unavailable if it cannot read the snapshot', () => {
   const cluster = createLaggingCluster({ replicas: 3 });
   const sent: PeerMessage[] = [];
   cluster.beforeSend = (node, _, message) => void (node.id === 2 && sent.push(message));
-  cluster.runUntil(() => cluster.lagging.wrapper.fetchState === 'copying', 5_000);
+  cluster.runUntil(() => fetchStateOf(cluster.lagging.wrapper) === 'copying', 5_000);
   cluster.node(2).snapshotDisk.snapshots.clear();
   cluster
     .node(2)
