@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          # With all history and tags, from which the mixed-version test builds the last version.
+          # With all history, because some tests run the code of the released commits.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # One test installs other versions of Node from conda-forge with micromamba.

@@ -7,7 +7,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   faults: ['faults/main.ts', 'no write is lost in a failover, restart, migration, and so on'],
   bullmq: ['bullmq/faults.ts', 'no acknowledged BullMQ job is lost when the leader fails'],
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
-  'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from the last version, and back'],
+  'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from released commits, and back'],
   soak: ['soak/main.ts', 'memory, descriptors and disk use level off in an hour with faults'],
   overload: [
     'overload/main.ts',
@@ -38,7 +38,7 @@ const options = `arguments, with their defaults:
                   --isolation inline, --election-timeout-ms N
   bullmq          --jobs 50000, --faults 20, --timeout-ms 10000, --sentinel (Redis instead)
   bullmq-speed    --rounds 5, --jobs 10000, --adds 50, --workers 2, --concurrency 50
-  mixed-versions  rsl-server, application, --from REVISION
+  mixed-versions  rsl-server, application, --short, --from REVISION
   soak            --minutes 60, --seed 1, --speed 1, --samples FILE
   overload        server, library, or a part of a run's name such as node/10x, --seconds 120
   long-scripts    --rounds 5

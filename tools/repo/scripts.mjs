@@ -50,6 +50,10 @@ const checks = {
     description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
   },
+  'old-programs': {
+    description: 'the README, tutorial and examples of released commits still run; takes paths',
+    steps: (args) => [buildAll, onSources('tools/repo/old-programs/main.ts', ...args)],
+  },
   recipes: {
     description:
       'the packages work with Jest, NestJS, bundlers and other tools; takes recipe names',

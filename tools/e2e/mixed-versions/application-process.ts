@@ -3,6 +3,7 @@
  * restore`, so that the test can launch both programs alike. It serves `operations` at `--client`.
  */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { inspect, parseArgs } from 'node:util';
@@ -10,7 +11,6 @@ import { serialize } from 'node:v8';
 import { adminHandler } from '@rsl/admin';
 import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
-import { journal } from './application-machine.ts';
 
 const text = { type: 'string', default: '' } as const;
 const { positionals, values: flags } = parseArgs({
@@ -23,9 +23,11 @@ const { positionals, values: flags } = parseArgs({
     client: text,
     admin: text,
     'retain-slots': text,
-    // These two are ignored.
+    'tls-cert': text,
+    'tls-key': text,
+    'tls-ca': text,
+    // This one is ignored.
     'group-version-max': text,
-    'allow-plaintext': { type: 'boolean' },
   },
 });
 if (positionals[0] === 'restore') {
@@ -43,13 +45,26 @@ const logAt = (level: number) => (fields: object, msg: string) => {
   console.log(JSON.stringify({ level, ...fields, msg }, replacer));
 };
 
+const { journal } = await (process.env['MIXED_MACHINE_VERSION'] === '2'
+  ? import('./journal-2.ts')
+  : import('./journal-1.ts'));
 const ownEntry = `${flags.id}=${flags.listen}`;
 const node = await startNode({
   machine: journal,
   id: Number(flags.id),
   members: parseMembers(`${flags.members},${ownEntry}`),
   dataDir: flags.data,
-  effects: { confirm: (receipt, { commands, signal }) => commands.confirm(receipt, { signal }) },
+  tls: {
+    cert: readFileSync(flags['tls-cert']),
+    key: readFileSync(flags['tls-key']),
+    ca: readFileSync(flags['tls-ca']),
+  },
+  effects: {
+    async confirm(receipt, { attempt, commands, signal }) {
+      if (attempt === 1 && receipt.round % 5 === 0) throw new Error('a planned failure');
+      await commands.confirm(receipt, { signal });
+    },
+  },
   snapshots: { retainSlots: Number(flags['retain-slots']) },
   // A member that cannot use its data must not get away with starting afresh.
   renewsLostStores: false,

@@ -22,8 +22,17 @@ async function call<Name extends keyof Operations>(
 export const applicationSubject: Subject = {
   name: 'application',
   programOf: () => fileURLToPath(new URL('application-process.ts', import.meta.url)),
+  usesTls: true,
+  hasMigration: true,
   expectedState: expectedApplicationState,
-  readState: (member, writer) => call(member, 'state', writer),
+  async readState(member, writer) {
+    const isIdle = async (): Promise<boolean> => {
+      const { effects, timers } = await call(member, 'status');
+      return [...effects, ...timers].every(({ pending }) => pending === 0);
+    };
+    await pWaitFor(isIdle, waitOptions(`the timers and effects of ${member.label}`, 100));
+    return call(member, 'state', writer);
+  },
   status: (member) => call(member, 'status'),
   createGroup: (member) => call(member, 'createGroup'),
   waitUntilCanStop(member) {

@@ -15,6 +15,8 @@ export interface Progress {
   readonly member: number;
 }
 
+type ClientOptions = Pick<WriterOptions, 'addresses' | 'tls'>;
+
 const roundsPerStep = 3;
 /** Leaves CPU time for a member that is starting. */
 const pauseMs = 100;
@@ -62,10 +64,10 @@ export class Load {
   }
 
   /** Starts a process with two library clients, which stay connected until `stop`. */
-  startClients(launcher: Launcher, revision: Revision, addresses: readonly string[]): void {
+  startClients(launcher: Launcher, revision: Revision, options: ClientOptions): void {
     const writers = (['leader', 'any'] as const).map((connectTo) => {
       const name = `client-${this.#clients.length}-${connectTo}`;
-      return { name, addresses, connectTo };
+      return { ...options, name, connectTo };
     });
     const program = fileURLToPath(new URL('client-process.ts', import.meta.url));
     const client = launcher.start(revision, program, [this.#subject.name, JSON.stringify(writers)]);

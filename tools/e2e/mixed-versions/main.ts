@@ -1,6 +1,6 @@
 /**
- * Upgrades a group from an earlier revision to the working tree and back, once with rsl-server and
- * once with an application of the library. See docs/internals/testing.md.
+ * Upgrades a group from each released commit to the working tree and back, once with rsl-server
+ * and once with an application of the library. See docs/internals/testing.md.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,22 +8,26 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { exitWithUsageError, printCounts } from '../suite.ts';
 import { applicationSubject } from './application-subject.ts';
-import { buildRevision, findCommit } from './revision.ts';
+import { buildRevision, findCommit, findReleasedCommits } from './revision.ts';
 import { Scenario } from './scenario.ts';
 import { createServerSubject } from './server-subject.ts';
 
 const { positionals: names, values } = parseArgs({
   allowPositionals: true,
-  options: { from: { type: 'string' } },
+  options: { from: { type: 'string' }, short: { type: 'boolean', default: false } },
 });
 const unknown = names.find((name) => name !== 'rsl-server' && name !== 'application');
 if (unknown !== undefined)
   exitWithUsageError(`Expected "rsl-server", "application" or --from REV, got "${unknown}".`);
 
-const earlier = buildRevision(findCommit(values.from));
-const subjects = [createServerSubject(earlier), applicationSubject].filter(
-  ({ name }) => names.length === 0 || names.includes(name),
-);
+const { commits, skipped } =
+  values.from === undefined ? findReleasedCommits() : { commits: [values.from], skipped: 0 };
+const runs = commits
+  .map((name) => buildRevision(findCommit(name)))
+  .flatMap((earlier) =>
+    [createServerSubject(earlier), applicationSubject].map((subject) => ({ earlier, subject })),
+  )
+  .filter(({ subject }) => names.length === 0 || names.includes(subject.name));
 const directory = mkdtempSync(join(tmpdir(), 'rsl-mixed-versions-'));
 let scenario: Scenario | undefined;
 let passed = 0;
@@ -43,7 +47,7 @@ process.on('uncaughtException', (error) => {
     console.error('FAILED:', (memberError as Error).message);
   }
   console.error(`The members' logs and data are in ${directory}.`);
-  printCounts({ passed, failed: 1 });
+  printCounts({ passed, failed: 1, skipped });
   process.exit(1);
 });
 process.on('SIGTERM', () => process.exit(143));
@@ -51,13 +55,14 @@ process.on('exit', () => {
   for (const { server } of scenario?.allMembers ?? []) server.signal('SIGKILL');
 });
 
-for (const subject of subjects) {
-  mkdirSync(join(directory, subject.name));
-  scenario = new Scenario(subject, earlier, join(directory, subject.name));
-  await scenario.run();
+for (const { earlier, subject } of runs) {
+  const folder = join(directory, `${subject.name}-${earlier.name}`);
+  mkdirSync(folder);
+  scenario = new Scenario(subject, earlier, folder);
+  await scenario.run(values.short ? 'short' : 'full');
   checkMembers();
   passed += 1;
 }
 clearInterval(monitor);
 rmSync(directory, { recursive: true });
-printCounts({ passed });
+printCounts({ passed, skipped });

@@ -33,7 +33,10 @@ export class Member {
   revision: Revision;
   /** A removed server reports that it has retired, which is otherwise a problem. */
   isRemoved = false;
+  /** The version of the application's machine that the next run gets. */
+  machineVersion: 1 | 2 = 1;
   #runCount = 0;
+  #mayRefuseToStart = false;
 
   constructor(options: MemberOptions, revision: Revision) {
     this.options = options;
@@ -60,10 +63,28 @@ export class Member {
     if (groupVersionMax !== undefined) extraArgs.push('--group-version-max', `${groupVersionMax}`);
     this.#runCount += 1;
     const logFile = `${directory}-run-${this.#runCount}.log`;
-    const environment = launcher.environmentFor(revision, program);
+    const environment = {
+      ...launcher.environmentFor(revision, program),
+      MIXED_MACHINE_VERSION: `${this.machineVersion}`,
+    };
+    this.#mayRefuseToStart = false;
     this.revision = revision;
     this.server = new ServerProcess({ ...this.options, program, extraArgs, logFile, environment });
     this.server.start();
+  }
+
+  /** Returns false if `revision` refuses the member's data by name, and then exits. */
+  async tryStart(revision: Revision, groupVersionMax?: number): Promise<boolean> {
+    this.start(revision, groupVersionMax);
+    this.#mayRefuseToStart = true;
+    const hasRefused = (): boolean =>
+      !this.server.isRunning && this.#readLog().some((text) => text.includes('RSL_INCOMPATIBLE'));
+    await pWaitFor(
+      async () => hasRefused() || (await this.#probe('/livez')),
+      waitOptions(`${this.label} to start, or to exit with RSL_INCOMPATIBLE`, 100),
+    );
+    this.#mayRefuseToStart = hasRefused();
+    return !this.#mayRefuseToStart;
   }
 
   async stop(): Promise<void> {
@@ -74,15 +95,7 @@ export class Member {
 
   /** `/livez` succeeds once the process serves requests, and `/readyz` once it can vote. */
   async waitFor(probe: '/livez' | '/readyz'): Promise<void> {
-    const succeeds = async (): Promise<boolean> => {
-      const response = await fetch(`http://127.0.0.1:${this.options.adminPort}${probe}`);
-      await response.arrayBuffer();
-      return response.ok;
-    };
-    await pWaitFor(
-      () => succeeds().catch(() => false),
-      waitOptions(`${probe} of ${this.label}`, 100),
-    );
+    await pWaitFor(() => this.#probe(probe), waitOptions(`${probe} of ${this.label}`, 100));
   }
 
   /** The slots of the snapshots that this run has loaded, in order. */
@@ -99,6 +112,7 @@ export class Member {
 
   /** Throws if this run has crashed, logged an error, or met something that it cannot read. */
   checkForProblems(): void {
+    if (this.#mayRefuseToStart) return;
     const problems = this.#readLog().filter((text) => {
       if (this.isRemoved && text.includes('RSL_RETIRED')) return false;
       const { level } = parseLogLine(text);
@@ -106,6 +120,16 @@ export class Member {
     });
     problems.push(...this.server.unexpectedExits);
     if (problems.length > 0) throw new Error(`${this.label} failed:\n${problems.join('\n')}`);
+  }
+
+  async #probe(path: string): Promise<boolean> {
+    try {
+      const response = await fetch(`http://127.0.0.1:${this.options.adminPort}${path}`);
+      await response.arrayBuffer();
+      return response.ok;
+    } catch {
+      return false;
+    }
   }
 
   #readLog(): string[] {

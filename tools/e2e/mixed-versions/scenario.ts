@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ReplicaStatus } from '@rsl/core';
 import pWaitFor from 'p-wait-for';
+import { ClusterCertificates } from '../../cluster/certificates.ts';
 import { waitOptions } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
@@ -36,6 +37,11 @@ export class Scenario {
   #members: Member[] = [];
   /** The group's application version, which it must keep for a rollback to be possible. */
   #groupVersion: number | undefined;
+  /**
+   * Whether both revisions make the same release (the stored copy of the machine's code) from the
+   * same source. If not, the group switches releases when the last member is moved.
+   */
+  #isReleaseShared = true;
 
   constructor(subject: Subject, earlier: Revision, directory: string) {
     this.#subject = subject;
@@ -44,10 +50,20 @@ export class Scenario {
     this.#load = new Load(subject);
   }
 
-  async run(): Promise<void> {
+  /** The short form omits snapshot transfers, backups, replacements and the full rollback. */
+  async run(form: 'short' | 'full'): Promise<void> {
+    const earlier = this.#earlier;
     await this.#createGroup();
-    await this.#moveGroup(this.#earlier, workingTree);
-    await this.#moveGroup(workingTree, this.#earlier);
+    await this.#abortUpgrade();
+    if (form === 'short') await this.#deployMigration([workingTree, workingTree, workingTree]);
+    else {
+      await this.#moveGroup(earlier, workingTree);
+      if (await this.#tryRollback()) await this.#moveGroup(workingTree, earlier);
+      // Both revisions can execute the migration only if they agree on its release.
+      const second = this.#isReleaseShared ? earlier : workingTree;
+      if (this.#subject.hasMigration)
+        await this.#deployMigration([workingTree, second, workingTree]);
+    }
     await this.#load.stop();
     await this.#checkAlarms();
     const writers = [...this.#load.progress.values()];
@@ -69,7 +85,12 @@ export class Scenario {
     const { programOf } = this.#subject;
     const firstPort = await freePortRange(memberCount * (portsPerServer + 1));
     const firstAdminPort = firstPort + memberCount * portsPerServer;
-    const cluster = { hosts: localHosts(memberCount), directory: launcher.directory, firstPort };
+    const { directory } = launcher;
+    const hosts = localHosts(memberCount);
+    const certificates = this.#subject.usesTls
+      ? new ClusterCertificates(directory, hosts)
+      : undefined;
+    const cluster = { hosts, directory, firstPort, certificates };
     const options = createServers({ ...cluster, initialMemberIds: [1, 2, 3] }).map((server, i) => ({
       ...server.options,
       adminPort: firstAdminPort + i,
@@ -81,13 +102,67 @@ export class Scenario {
     await this.#startGroup(this.#members);
     // Members 6 and 7 belong to the restored groups.
     const addresses = options.slice(0, 5).map(({ peerPort }) => `127.0.0.1:${peerPort}`);
+    const clientOptions = { addresses, ...(certificates && { tls: certificates.application }) };
     for (const revision of [this.#earlier, workingTree])
-      this.#load.startClients(launcher, revision, addresses);
+      this.#load.startClients(launcher, revision, clientOptions);
     for (const member of this.#members) await this.#load.attach(member);
     await this.#load.waitForRounds();
     const { settings } = await this.#subject.status(this.#members[0] as Member);
     this.#groupVersion = settings.applicationVersion;
     this.#log(`created a group on ${this.#earlier.name}, with clients of both revisions`);
+  }
+
+  /** Upgrades one member, has each revision lead the other, and rolls that member back. */
+  async #abortUpgrade(): Promise<void> {
+    const [first, second] = this.#members as Three;
+    await this.#restart(first, workingTree);
+    const { release } = await this.#subject.status(first);
+    this.#isReleaseShared = release?.own === release?.active;
+    if (!this.#isReleaseShared) this.#log('the revisions make different releases of the machine');
+    await this.#lead(second);
+    await this.#lead(first);
+    await this.#restart(first, this.#earlier);
+  }
+
+  /**
+   * Returns whether the earlier revision can run the upgraded group. It may refuse only a release
+   * that it would not have made itself, and the member must then start again with the working tree.
+   */
+  async #tryRollback(): Promise<boolean> {
+    if (this.#isReleaseShared) return true;
+    const [member] = this.#members as Three;
+    await this.#subject.waitUntilCanStop(member);
+    await this.#load.detach(member);
+    await member.stop();
+    const hasStarted = await member.tryStart(this.#earlier, this.#groupVersion);
+    this.#log(`${member.label} ${hasStarted ? 'runs' : 'refused'} the working tree's release`);
+    if (hasStarted) await member.stop();
+    member.start(workingTree, this.#groupVersion);
+    await member.waitFor('/readyz');
+    await this.#load.attach(member);
+    return hasStarted;
+  }
+
+  /** Restarts each member with its revision in `revisions`, and with the second machine, if any. */
+  async #deployMigration(revisions: readonly Revision[]): Promise<void> {
+    for (const [i, member] of this.#members.entries()) {
+      member.machineVersion = 2;
+      await this.#restart(member, revisions[i] as Revision);
+    }
+    if (!this.#subject.hasMigration) return;
+    await this.#waitForSwitch();
+    for (const { settings } of await this.#statusesOf(this.#members))
+      assert.equal(settings.applicationVersion, 2);
+    this.#log(`${this.#members.map(({ label }) => label).join(', ')} ran the migration`);
+  }
+
+  async #waitForSwitch(): Promise<void> {
+    const hasSwitched = async (): Promise<boolean> =>
+      (await this.#statusesOf(this.#members)).every(
+        ({ release }) => release?.own === release?.active,
+      );
+    await pWaitFor(hasSwitched, waitOptions('the group to switch to the new release', 100));
+    await this.#load.waitForRounds();
   }
 
   /** Moves each member from one revision to the other. */
@@ -100,9 +175,11 @@ export class Scenario {
     await this.#restart(second, to);
     await this.#lead(third);
     await this.#checkBackup(third, to);
-    const replacement = await this.#replace(third, first, to);
-    await this.#lead(replacement);
+    // A new member has only its own release, so it can serve only a group that runs that release.
+    if (this.#isReleaseShared) await this.#lead(await this.#replace(third, first, to));
     await this.#restart(third, to);
+    await this.#waitForSwitch();
+    if (!this.#isReleaseShared) await this.#replace(third, first, to);
     assert(this.#members.every(({ revision }) => revision === to));
     this.#log(`the group has moved from ${from.name} to ${to.name}`);
   }

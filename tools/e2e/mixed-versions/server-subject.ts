@@ -27,6 +27,8 @@ export function createServerSubject(earlier: Revision): Subject {
   return {
     name: 'rsl-server',
     programOf,
+    usesTls: false,
+    hasMigration: false,
     createPinnedWriter: async (name, { id, server }) =>
       createRedisWriter(name, await connect(server.endpoint, hangTimeoutMs), id),
     expectedState: expectedRedisState,

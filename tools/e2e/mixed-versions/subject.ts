@@ -1,4 +1,5 @@
 /** What the test needs from a program under test: rsl-server, or an application of the library. */
+import type { Credentials } from '@rsl/certificates';
 import type { ReplicaStatus } from '@rsl/core';
 import type { Member } from './member.ts';
 import type { Revision } from './revision.ts';
@@ -19,6 +20,7 @@ export interface WriterOptions {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly connectTo: 'any' | 'leader';
+  readonly tls?: Credentials;
 }
 
 /** One writer's state, as named parts. */
@@ -28,10 +30,13 @@ export interface Subject {
   readonly name: 'rsl-server' | 'application';
   /** The program takes the arguments of `rsl-server start` and `rsl-server restore`. */
   readonly programOf: (revision: Revision) => string;
+  readonly usesTls: boolean;
+  /** Whether the program has a second version of its machine; see `Member.machineVersion`. */
+  readonly hasMigration: boolean;
   /** Creates a writer that is tied to one member, if the subject has such clients. */
   createPinnedWriter?(name: string, member: Member): Promise<Writer>;
   expectedState(rounds: number): WriterState;
-  /** Reads the member's own copy of the state, linearizably. */
+  /** Reads the member's own copy of the state, linearizably, once no work is pending. */
   readState(member: Member, writer: string): Promise<WriterState>;
   status(member: Member): Promise<ReplicaStatus>;
   createGroup(member: Member): Promise<unknown>;

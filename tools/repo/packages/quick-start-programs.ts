@@ -15,14 +15,28 @@ export interface Launcher {
   readonly cwd: string;
 }
 
-export const paths = ['quick-start', 'many-groups'].flatMap((folder) =>
-  readdirSync(join(root, 'examples', folder))
-    .filter((name) => name.endsWith('.mjs'))
-    .map((name) => join(root, 'examples', folder, name)),
-);
+export const listScripts = (checkout: string): string[] =>
+  ['quick-start', 'many-groups'].flatMap((folder) =>
+    readdirSync(join(checkout, 'examples', folder))
+      .filter((name) => name.endsWith('.mjs'))
+      .map((name) => join(checkout, 'examples', folder, name)),
+  );
+
+/** All other example scripts are programs that check their own results. */
+const parts = new Set([
+  'blocker.mjs',
+  'client.mjs',
+  'counters.mjs',
+  'local-group.mjs',
+  'server.mjs',
+  'stock.mjs',
+]);
+
+export const isSelfChecking = (name: string): boolean => !parts.has(name);
 
 /** The READMEs show fixed ports, which may be in use here, so each is replaced with a free one. */
-export async function copyPrograms(cwd: string): Promise<void> {
+export async function copyPrograms(cwd: string, checkout = root): Promise<void> {
+  const paths = listScripts(checkout);
   const files = new Map(paths.map((path) => [basename(path), readFileSync(path, 'utf8')]));
   const replacePorts = await createPortReplacer(files.values());
   for (const [name, code] of files) writeFileSync(join(cwd, name), replacePorts(code));

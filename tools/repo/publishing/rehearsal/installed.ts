@@ -4,19 +4,11 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import getPort from 'get-port';
 import { Redis } from 'ioredis';
+import { isSelfChecking } from '../../packages/quick-start-programs.ts';
 import { root } from '../../packages/tarballs.ts';
 import { Server, sh, waitFor } from './processes.ts';
 import type { TutorialApp } from './tutorial-app.ts';
 
-/** All other example scripts are programs that check their own results. */
-const parts = new Set([
-  'blocker.mjs',
-  'client.mjs',
-  'counters.mjs',
-  'local-group.mjs',
-  'server.mjs',
-  'stock.mjs',
-]);
 /** These load worker threads or addons, whose paths depend on the package manager. */
 const pathDependent = ['blocking.mjs', 'lanes.mjs', 'nvm.mjs'];
 
@@ -30,7 +22,7 @@ export async function checkScripts(app: TutorialApp): Promise<void> {
   const cwd = join(app.folder, 'scripts');
   mkdirSync(cwd);
   await app.write(new Map([...files].map(([name, code]) => [`scripts/${name}`, code])));
-  const programs = [...files.keys()].filter((name) => !parts.has(name));
+  const programs = [...files.keys()].filter((name) => isSelfChecking(name));
   for (const name of app.manager === 'npm' ? programs : pathDependent)
     await sh(`node ${name}`, cwd);
   // Compiling is slow, so it is tested only with pnpm's stricter layout of node_modules.
