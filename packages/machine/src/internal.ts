@@ -2,6 +2,7 @@
 export { callNameOf } from './codec/call-format.ts';
 export { callsByName, createCallProxy } from './definition/calls.ts';
 export { type Subscriber, Watchers } from './definition/watchers.ts';
+export { chargeScan, chargeSteps, takeSteps } from './early/steps.ts';
 export { callSitesOf } from './guards/call-sites.ts';
 export { checkSupport } from './guards/check-support.ts';
 export type { CopyGuards } from './guards/copy-guards.ts';
@@ -14,6 +15,7 @@ export { contextMembers } from './execution/context.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';
 export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
+export { checkSavedState } from './storage/check-saved-state.ts';
 export { readSavedItems, type StateVisitor, walkSavedState } from './storage/saved-state.ts';
 export type { ContainerKind } from './values/value-walker.ts';
 export { propertyPath } from './values/contents.ts';

@@ -3,6 +3,7 @@
  * and not on what this connection has done since it was opened.
  */
 import { ApplicationError } from '@rsl/core';
+import { chargeScan, chargeSteps } from '@rsl/machine/internal';
 import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
 import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
@@ -26,6 +27,13 @@ const preparedStatementsMax = 500;
 const largestRowId = '9223372036854775807';
 /** Even a skipped row raises an AUTOINCREMENT counter, so leave more room than a statement uses. */
 const counterMax = '9000000000000000000';
+/** Only a release that commit 0fd7b2993 of RSL has stored is limited by its steps. */
+const statementSteps = 500;
+
+function chargeRows<T>(result: T): T {
+  if (Array.isArray(result)) chargeScan(result.length, 5 * result.length);
+  return result;
+}
 
 export class StatementRunner {
   readonly #db: Database.Database;
@@ -74,7 +82,8 @@ export class StatementRunner {
   run<T>(source: string, use: (statement: Database.Statement, isData: boolean) => T): T {
     const prepared = this.#prepare(source);
     const { kind, statement } = prepared;
-    if (statement.readonly) return use(statement, false);
+    chargeSteps(statementSteps);
+    if (statement.readonly) return chargeRows(use(statement, false));
     this.hasWritten = true;
     const changesSchema = kind !== 'data' && kind !== 'pragma';
     const hasFullText = this.#fullTextTables.length > 0;

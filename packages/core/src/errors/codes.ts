@@ -286,7 +286,7 @@ const descriptions = {
       'The replica stopped or did not start, because it is too old for its group or its data, ' +
       'has a limit set too low, lacks an option that the group uses, or cannot load an earlier ' +
       'release that it needs. Its data is intact. The offline tools also report this error for ' +
-      'data in a newer format.',
+      'data in a newer format, or in one from before commit 0fd7b2993.',
     action: 'Change the RSL version, code or option that the message names, and start again.',
   },
   RSL_TRANSFER_FAILED: {
@@ -381,7 +381,8 @@ const descriptions = {
     outcome: 'unknown',
     meaning:
       "The state machine's `load` or `open` threw, or a snapshot could not be read fully. The " +
-      'replica stops, because its state is unknown.',
+      'replica stops, because its state is unknown. A restore reports this error for a backup ' +
+      'that cannot be loaded, and writes nothing.',
     action: "Fix the problem in the error's `cause`, then restart the replica to load again.",
   },
   RSL_ENGINE_FAILED: {

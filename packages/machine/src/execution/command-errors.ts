@@ -70,11 +70,15 @@ export function pushBlocked(
   { isNarrowed, name, slot }: Block,
   codec: ResultEncoder,
   results: BatchResults,
+  isEarly: boolean,
 ): void {
+  // Sessions keep this text in the replicated state, so a replay must not change it.
+  const advice = isEarly
+    ? 'retry once the fix is deployed'
+    : `deploy a fix, or if the command is sound and stays blocked, run \`rsl unblock ${name}\``;
   const message =
     `the command ${name} did not run, because an operator has skipped slot ${slot}, which called ` +
-    `it${isNarrowed ? ' with the same argument' : ''}; deploy a fix, or if the command is ` +
-    `sound and stays blocked, run \`rsl unblock ${name}\``;
+    `it${isNarrowed ? ' with the same argument' : ''}; ${advice}`;
   results.recordError('RSL_SLOT_SKIPPED');
   results.push(codec.encodeResult(resultKinds.blocked, message));
 }

@@ -24,6 +24,7 @@ import type { Origin } from '../work/staged-work.ts';
 import { TimerRunner } from '../work/timer-runner.ts';
 import { FollowUp, Report } from '../work/work-commands.ts';
 import {
+  mistakeOf,
   pushBacklogFull,
   pushBlocked,
   pushDecodeError,
@@ -55,6 +56,8 @@ export class CommandRunner {
   /** How many calls have run, and how many sessions have ended, in the current slot. */
   callCount = 0;
   #endedSessionCount = 0;
+  /** The `callCount` at the start of the current command. */
+  #commandOffset = 0;
   /** This is reset for each slot, and keeps the cost of a call low. */
   #lastHandler: Handler | undefined;
 
@@ -103,6 +106,7 @@ export class CommandRunner {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
+    this.#commandOffset = this.callCount;
     let decoded: Invocation | CoalescedCalls | Report;
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
@@ -214,6 +218,7 @@ export class CommandRunner {
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
       this.#transactions.rollBack(thrown);
+      if (mistakeOf(exception) === 'steps') this.#blockOverrun(batch, i);
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
@@ -227,11 +232,22 @@ export class CommandRunner {
     }
   }
 
+  /** Blocks the last call of command `i`. Decodes it again, as it may have changed its argument. */
+  #blockOverrun(batch: Batch, i: number): void {
+    const decoded = this.#codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
+    const calls = Array.isArray(decoded)
+      ? decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })))
+      : [decoded];
+    const call = calls[this.callCount - 1 - this.#commandOffset] as Invocation;
+    this.#work.earlyBlocks?.addOverrun('call-overrun', call, batch);
+    this.#work.keepHeader();
+  }
+
   #tryRefuseBlocked({ name }: Handler, args: unknown, results: BatchResults): boolean {
     const block = this.#blocklist.findForCall({ name, args });
     if (block === undefined) return false;
     this.callCount += 1;
-    pushBlocked(block, this.#codec, results);
+    pushBlocked(block, this.#codec, results, this.#work.earlyBlocks !== undefined);
     return true;
   }
 
@@ -251,6 +267,11 @@ export class CommandRunner {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.callCount;
     this.callCount += 1;
+    const { earlyBlocks } = this.#work;
+    if (earlyBlocks !== undefined) {
+      const kind = i === undefined ? 'timer-overrun' : 'call-overrun';
+      earlyBlocks.throwIfBlocked(kind, { name: handler.name, args }, batch);
+    }
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
       handler.lastSlot = batch.slot;
@@ -265,6 +286,8 @@ export class CommandRunner {
   }
 
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
+    const call = { name: sessionHook, args: session };
+    this.#work.earlyBlocks?.throwIfBlocked('timer-overrun', call, slot);
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);

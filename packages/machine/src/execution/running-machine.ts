@@ -26,6 +26,7 @@ import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';
 import { callsByName } from '../definition/calls.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { withLimitsOf } from '../guards/runtime-limits.ts';
 import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from '../releases/machine-releases.ts';
@@ -212,7 +213,8 @@ export class RunningMachine implements StateMachine {
   #changeState(runHandlers: () => void): void {
     this.#storage.isChanging = true;
     try {
-      withPatchedGlobals(this.#active.code.kind, runHandlers);
+      const { code } = this.#active;
+      withLimitsOf(code, () => withPatchedGlobals(code.kind, runHandlers));
     } catch (error) {
       this.#transactions.abandonSlot();
       throw error;

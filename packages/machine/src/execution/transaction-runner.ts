@@ -10,6 +10,7 @@ import { describeFailure } from '../releases/migration.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';
+import { mistakeOf } from './command-errors.ts';
 
 function handlerRefusal(): Error | undefined {
   restoreBuiltIns();
@@ -93,7 +94,7 @@ export class TransactionRunner {
       throwIfLimit(thrown);
       const exception = failureOf(thrown);
       this.rollBack(thrown, /* hasCaller */ false);
-      this.staged.throwIfRefused();
+      if (mistakeOf(exception) !== 'steps') this.staged.throwIfRefused();
       throw exception;
     }
   }

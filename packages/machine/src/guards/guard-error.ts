@@ -23,6 +23,9 @@ const advice = {
     'make sure that every loop ends, and that no regular expression backtracks. If the call ' +
     'just has much to do, split it, or raise `queryTimeoutMs` on every node',
   workSize: 'make sure that every loop ends, or add them in several calls',
+  // Only a release that commit 0fd7b2993 of RSL has stored makes these two.
+  steps: 'make sure that every loop ends, or spread the work over several calls',
+  blocked: 'make sure that every loop ends, and deploy that code',
 };
 
 export type Mistake = keyof typeof advice;

@@ -1,4 +1,5 @@
 /** Replaces `Date` with a class that asks determinism.ts for the current time. */
+import { chargeSteps, stepCosts } from '../early/steps.ts';
 import { type Guard, readTime } from './determinism.ts';
 
 /** The proxy shares `Date.prototype` and constructs real dates, so `instanceof` still works. */
@@ -7,12 +8,14 @@ export function guardDate(original: DateConstructor): DateConstructor {
   const now = (): number => Math.floor(read('Date.now()', now));
   const toString = (): string => original.toString();
   const apply = (): string => new original(read('Date()', apply)).toString();
-  const construct = (_: unknown, args: unknown[], newTarget: object): object =>
-    Reflect.construct(
+  const construct = (_: unknown, args: unknown[], newTarget: object): object => {
+    chargeSteps(stepCosts.newDate);
+    return Reflect.construct(
       original,
       args.length === 0 ? [read('new Date()', construct)] : args,
       newTarget === proxy ? original : (newTarget as DateConstructor),
     );
+  };
   const get = (_: unknown, key: string | symbol, receiver: unknown): unknown => {
     if (key === 'now') return now;
     return key === 'toString' && receiver === proxy ? toString : Reflect.get(original, key);

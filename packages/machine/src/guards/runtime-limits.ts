@@ -40,8 +40,25 @@ const nodeCodes = ['ERR_STRING_TOO_LONG', 'ERR_MEMORY_ALLOCATION_FAILED'];
 /** Ends a cycle of causes. */
 const causesMax = 32;
 
+let areLimitsResults = false;
+
+/**
+ * Calls `run`. If `isEarly` is true, a limit fails only the call that reaches it, as it did in the
+ * slots of a release that commit 0fd7b2993 of RSL has stored.
+ */
+export function withLimitsOf<T>({ isEarly = false }: { isEarly?: boolean }, run: () => T): T {
+  const before = areLimitsResults;
+  areLimitsResults = isEarly;
+  try {
+    return run();
+  } finally {
+    areLimitsResults = before;
+  }
+}
+
 /** Returns `exception`, or the one of its causes, that reports a limit. Runs no getter. */
 export function findLimitError(exception: unknown): Error | undefined {
+  if (areLimitsResults) return undefined;
   let error = exception;
   for (let i = 0; i < causesMax && types.isNativeError(error); i += 1) {
     if (reportsLimit(error)) return error;

@@ -54,17 +54,19 @@ export class ActiveRelease {
   load(id: ReleaseId): LoadedRelease {
     const release = this.copies.load(id);
     if (release !== undefined) return release;
-    const advice = this.#adviseOnMissingCopy();
+    const advice = this.#adviseOnMissingCopy(id);
     const problem = `the data needs release ${id}, of which this member has no copy`;
     throw new RslError('RSL_RELEASE_MISSING', `${problem}; ${advice}; see docs/guide/upgrades.md`);
   }
 
-  #adviseOnMissingCopy(): string {
+  #adviseOnMissingCopy(id: ReleaseId): string {
     const restore = 'take a backup, and restore that for the new code';
     if (this.own.kind === 'copy')
       return (
-        'start it once with that release, or replace the member if a majority of the voters ' +
-        `serves without it. If that release has no \`module\`, start with it, ${restore}`
+        `copy releases/${id}.json from another member's data directory, or start this one once ` +
+        'with both the code and the version of RSL that made that release, or replace the member ' +
+        'if a majority of the voters serves without it. If that release has no `module`, start ' +
+        `with it, ${restore}`
       );
     if (this.own.definition.module === undefined)
       return (

@@ -13,6 +13,7 @@ import {
   leaveLocalCall,
 } from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
+import { resetSteps } from '../early/steps.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import { isTimeUp } from '../guards/time-limit.ts';
 
@@ -161,6 +162,7 @@ function delegate(
     // A slot patches the globals once for all of its commands.
     if (runningCodeKind() !== 'copy') return withPatches(first, second, third);
     if (found.guards !== current().guards) found = find(current());
+    resetSteps(found.guards);
     try {
       return found.method.call(found.self, first, second, third);
     } catch (error) {

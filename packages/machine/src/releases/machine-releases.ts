@@ -11,7 +11,7 @@ import {
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
-import { findLimitError, throwIfLimit } from '../guards/runtime-limits.ts';
+import { findLimitError, throwIfLimit, withLimitsOf } from '../guards/runtime-limits.ts';
 import { createInitialState } from '../execution/initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
 import {
@@ -103,6 +103,7 @@ export class MachineReleases implements Releases {
     active.use(id === undefined ? active.own : active.load(id));
     this.unusedFields = [];
     active.isChosen = id !== undefined;
+    work.setEarly(active.code.isEarly === true);
     work.setDefinition(active.definition);
     changes.onReplaced();
   }
@@ -123,14 +124,17 @@ export class MachineReleases implements Releases {
     } else {
       this.stateVersion ||= 1; // A store that is still opening is empty.
       const outcome =
-        findVersionProblem(definition, this.stateVersion) ?? this.#tryMigrate(release, slot);
+        findVersionProblem(definition, this.stateVersion) ??
+        withLimitsOf(release, () => this.#tryMigrate(release, slot));
       if (typeof outcome === 'string') return outcome;
       ({ unusedFields } = outcome);
     }
     this.stateVersion = versionOf(definition);
+    // An upgrade of RSL replaces every early release, so this switch need not bring a fix.
+    const keepsBlocks = active.isChosen && active.code.isEarly === true && release.isEarly !== true;
     this.activate(id);
     this.unusedFields = unusedFields;
-    work.onSwitch();
+    work.onSwitch(keepsBlocks);
     return undefined;
   }
 

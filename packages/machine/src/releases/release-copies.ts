@@ -11,6 +11,8 @@ import type { CallWatchdog } from '../guards/time-limit.ts';
 export interface LoadedRelease {
   readonly definition: AnyDefinition;
   readonly kind: CodeKind;
+  /** True if commit 0fd7b2993 of RSL has stored the copy. Its slots keep the rules of that time. */
+  readonly isEarly?: boolean;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

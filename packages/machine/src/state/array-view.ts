@@ -7,6 +7,7 @@
  * the block of `n & -n` elements that ends before index `n`. A query reads the blocks that make up
  * all elements through the last one that it reads, and a splice changes those that hold its start.
  */
+import { chargeScan, chargeSteps } from '../early/steps.ts';
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';
@@ -110,6 +111,7 @@ export class ArrayView extends ProxyView {
   }
 
   reach(item: unknown, index: number): unknown {
+    chargeScan(index);
     return item instanceof Cell ? this.owner.reach(this, index, item) : item;
   }
 
@@ -120,6 +122,7 @@ export class ArrayView extends ProxyView {
     const end = to < 0 ? toStart(to, data.length) : to;
     if (this.owner.isRecording) this.#onReadRange(start, end);
     const items = data.slice(start, end);
+    chargeScan(start + items.length, items.length);
     for (let i = 0; i < items.length; i += 1) {
       const item = items[i];
       if (item instanceof Cell) items[i] = this.owner.reach(this, start + i, item);
@@ -368,6 +371,7 @@ define('splice', (view, args) => {
 });
 
 define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], native) => {
+  chargeSteps(data.length >> 2);
   return native.call(data, owner.lookUp(value), ...rest);
 });
 

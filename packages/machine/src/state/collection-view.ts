@@ -4,6 +4,7 @@
  * subclass from comparisons.
  */
 import { RslError } from '@rsl/core';
+import { chargeScan } from '../early/steps.ts';
 import { type Contents, isObject, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
@@ -156,6 +157,7 @@ class TableIterator extends ViewIterator {
     if (position < 0) return { value: undefined, done: true };
     this.#position = position + table.width;
     this.#count += 1;
+    chargeScan(this.#count);
     const part = this.#part;
     let key = table.items[position];
     if (key instanceof Cell) {

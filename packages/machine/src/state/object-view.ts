@@ -1,5 +1,6 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
+import { chargeScan } from '../early/steps.ts';
 import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
@@ -100,6 +101,7 @@ export class ObjectView extends ProxyView {
     const late = this.lateKeys;
     this.owner.onRead(this, keyList);
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
+    chargeScan(keys.length, 10 * (keys.length + 1));
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
     const all = [...keys.filter((key) => !late.has(key)), ...late.keys()];

@@ -10,6 +10,7 @@
  *   its contents if it is still stored. The state thus holds nothing that other code can reach.
  */
 import { RslError } from '@rsl/core';
+import { chargeSteps, countObject, stepCosts, withoutSteps } from '../early/steps.ts';
 import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
@@ -143,7 +144,7 @@ export class Tracker implements Transactions, ViewOwner {
     const { freeBytes } = this.#meter;
     this.#isPeeking = true;
     try {
-      return read();
+      return withoutSteps(read);
     } finally {
       this.#isPeeking = wasPeeking;
       this.#meter.freeBytes = freeBytes;
@@ -169,6 +170,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   onRead(view: View, key: unknown): void {
+    chargeSteps(stepCosts.stateRead);
     this.#readSets.recording?.onRead(view, key);
   }
 
@@ -180,6 +182,7 @@ export class Tracker implements Transactions, ViewOwner {
     if (known !== undefined) return known.value;
     const { tag } = cell;
     if (isInCall) this.#meter.add(costOfView(tag));
+    countObject();
     const view = tag >= tags.object ? new ObjectView(this, cell) : this.#createView(cell);
     if (parent !== undefined && this.#mode === 'write')
       view.id = mixKey(parent.id, parent.originalKeyOf(key));

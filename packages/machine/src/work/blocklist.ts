@@ -11,9 +11,9 @@ import type { Invocation } from '../definition/definition.ts';
 import { type Block, toPayload } from './work-item.ts';
 
 /** A command that was skipped with more distinct arguments stays blocked for all arguments. */
-const digestsMax = 256;
+export const digestsMax = 256;
 
-function digestOf(args: unknown): string {
+export function digestOf(args: unknown): string {
   try {
     return createHash('sha256').update(toPayload(args), 'latin1').digest('base64').slice(0, 16);
   } catch {
@@ -22,7 +22,7 @@ function digestOf(args: unknown): string {
   }
 }
 
-const covers = ({ digests, isNarrowed }: Block, args: unknown): boolean =>
+export const covers = ({ digests, isNarrowed }: Block, args: unknown): boolean =>
   !isNarrowed || digests.includes(digestOf(args));
 
 export class Blocklist {

@@ -146,7 +146,9 @@ export async function unblock(
   name: string,
 ): Promise<LiftedBlock[]> {
   await replica.barrier('linearizable');
-  const blocks = blocklist.blocks.filter((block) => block.name === name);
+  const blocks = blocklist.blocks.filter(
+    (block) => block.name === name && block.period === undefined,
+  );
   if (blocks.length === 0) {
     const names = [...new Set(blocklist.blocks.map((block) => block.name))].join(', ') || 'none';
     const problem = 'no command or timer of this name is blocked';
@@ -157,7 +159,7 @@ export async function unblock(
     replica,
     blocks.map(({ slot }): Update => [updateKinds.unblocked, slot, name]),
   );
-  return blocks.map(({ kind, slot }) => ({ kind, slot }));
+  return blocks.map(({ kind, slot }) => ({ kind: kind as LiftedBlock['kind'], slot }));
 }
 
 async function list(scope: Scope, options: ListWorkOptions = {}): Promise<WorkItem[]> {

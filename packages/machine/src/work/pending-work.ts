@@ -6,6 +6,7 @@
 import type { Backlogs, SessionId, Slot } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
+import { EarlyBlocks } from '../early/early-blocks.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
 import { Blocklist } from './blocklist.ts';
 import {
@@ -116,6 +117,12 @@ export class PendingWork {
   drainLimits = this.limits;
   nextId = 1;
   listener: WorkListener | undefined;
+  /** Is defined while the active release is one that commit 0fd7b2993 of RSL has stored. */
+  earlyBlocks: EarlyBlocks | undefined;
+
+  setEarly(isEarly: boolean): void {
+    this.earlyBlocks = isEarly ? new EarlyBlocks(this.blocklist) : undefined;
+  }
 
   setDefinition(definition: AnyDefinition | undefined): void {
     this.#definition = definition;
@@ -156,8 +163,8 @@ export class PendingWork {
   }
 
   /** Sets aside the work that the new release lacks, which must not run or block a deploy. */
-  onSwitch(): void {
-    if (this.blocklist.blocks.length > 0) this.blocklist.blocks = [];
+  onSwitch(keepsBlocks = false): void {
+    this.blocklist.lift(({ period }) => !keepsBlocks || period !== undefined);
     for (const backlogs of [this.timers, this.effects]) {
       for (const { name, queue } of backlogs.values()) {
         const message = `the group has switched to a release that lacks ${name}`;
@@ -262,9 +269,13 @@ export class PendingWork {
 
   /** Blocks the calls of a slot that an operator has skipped. */
   blockCalls(calls: readonly Invocation[], slot: Slot): void {
-    for (const call of calls) this.blocklist.addCall(call, slot);
-    // Use up an ID, because the header that holds the blocks is saved only once one is used.
-    if (calls.length > 0) this.nextId = Math.max(2, this.nextId);
+    for (const call of calls) (this.earlyBlocks ?? this.blocklist).addCall(call, slot);
+    if (calls.length > 0) this.keepHeader();
+  }
+
+  /** Uses up an ID, because the header that holds the blocks is saved only once one is used. */
+  keepHeader(): void {
+    this.nextId = Math.max(2, this.nextId);
   }
 
   /** True if a skip has blocked or set aside anything, and its guilty handler is not yet known. */
@@ -322,7 +333,8 @@ export class PendingWork {
       const ended = isCleared ? item.status.started : item.status.ended;
       const retried = this.change(item, { ...pendingAgain, ended }, times);
       if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
-      else this.blocklist.lift((block) => block.kind === 'timer' && block.name === item.name);
+      else
+        this.blocklist.lift((block) => block.kind.startsWith('timer') && block.name === item.name);
       return true;
     }
     const hasRoom = item.status.message === null && this.#messageCount < messagesMax;

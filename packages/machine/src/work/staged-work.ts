@@ -168,7 +168,8 @@ export class StagedWork {
     const bytesMax = addedBytesMaxOf(this.#memoryBytesMax);
     if (this.#addedBytes > bytesMax) {
       const limit = `the ${bytesMax} bytes that memoryBytesMax allows`;
-      refuseIfInCall('workSize', `added more effects and timers than ${limit}`);
+      const mistake = this.#work.earlyBlocks === undefined ? 'workSize' : 'steps';
+      refuseIfInCall(mistake, `added more effects and timers than ${limit}`);
     }
     const id = this.#work.nextId + this.#added.length;
     const timeMs = this.#timeMs;

@@ -4,7 +4,7 @@
  */
 import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
+import { errorCodeOf, isStoreFault, mistakeOf } from '../execution/command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
@@ -66,7 +66,8 @@ export class TimerRunner {
       transactions.stopAtLimit(exception, timer.name);
       if (isStoreFault(exception)) throw exception;
       const waitsFor = transactions.staged.fullBacklog;
-      if (typeof waitsFor === 'string') this.#work.change(timer, { waitsFor });
+      if (typeof waitsFor === 'string' && mistakeOf(exception) !== 'steps')
+        this.#work.change(timer, { waitsFor });
       else this.#onFailed(timer, exception, batch);
     }
   }
@@ -91,12 +92,17 @@ export class TimerRunner {
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
     this.#transactions.addToChecksum(mixPrimitive(0, errorCodeOf(exception)));
+    if (mistakeOf(exception) === 'steps') {
+      const call = { name: item.name, args: payloadOf(item) };
+      this.#work.earlyBlocks?.addOverrun('timer-overrun', call, slot);
+    }
     this.#setAside(item, exception, slot);
   }
 
   #setAside(item: WorkFields, exception: unknown, { live }: SlotContext, suspectedIn = 0): void {
     const [code, message] = [errorCodeOf(exception), messageOf(exception)];
-    const failed = this.#work.setAside(item, code, message, suspectedIn);
+    const isEarly = this.#work.earlyBlocks !== undefined; // Such slots had no suspects.
+    const failed = this.#work.setAside(item, code, message, isEarly ? 0 : suspectedIn);
     if (live) this.#work.listener?.onFailed(failed, exception);
   }
 
@@ -107,9 +113,10 @@ export class TimerRunner {
     { blocksLater, wouldRunTimers }: SkipOptions,
   ): void {
     const error = skippedError(slot.slot);
+    const blocks = this.#work.earlyBlocks ?? this.#work.blocklist;
     const setAside = (item: WorkFields): void => {
       this.#setAside(item, error, slot, slot.slot);
-      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot.slot);
+      if (blocksLater) blocks.addTimer(item.name, slot.slot);
     };
     if (wouldRunTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
     for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));

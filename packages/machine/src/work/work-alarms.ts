@@ -77,7 +77,8 @@ export class WorkAlarms {
       check('effects-failing', name, () => failingPersistently > 0);
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
-    for (const { isNarrowed, kind, name, slot } of this.#work.blocklist.blocks) {
+    for (const { isNarrowed, kind, name, period, slot } of this.#work.blocklist.blocks) {
+      if (period !== undefined) continue;
       // Retrying a timer that is set aside also lifts its block, so one alarm is enough.
       const isCovered = kind === 'timer' && (timers.get(name)?.setAside ?? 0) > 0;
       const scope = isNarrowed ? 'only with its arguments in' : 'in';

@@ -1,8 +1,10 @@
 /**
  * An item of pending work, and its *record* in a snapshot or a `WorkStore`. A record is a
  * MessagePack array: either the item's fields and any status, or the fields of the header.
+ * `decodeRecord` also reads the *early* records, which commit 0fd7b2993 of RSL has written.
  */
 import { createHash } from 'node:crypto';
+import { olderFormatError } from '@rsl/core/protocol';
 import type { HeapElement } from '@rsl/scheduling';
 import type { PrimitivePool } from '../values/primitive-pool.ts';
 import { packTokens, packTokensToLatin1, unpackTokens } from '../values/tokens.ts';
@@ -198,7 +200,7 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
-const blockKinds = ['call', 'timer'] as const;
+const blockKinds = ['call', 'timer', 'call-overrun', 'timer-overrun'] as const;
 
 /** Keeps a handler from running, because it may have stopped the group in `slot`. */
 export interface Block {
@@ -212,28 +214,35 @@ export interface Block {
   readonly isNarrowed: boolean;
   /** True once a member has reported that it has ended in this handler. */
   readonly isGuilty: boolean;
+  /** Only for an overrun (see early-blocks.ts): the time of `slot`, and the block's end or 0. */
+  readonly period?: { readonly timeMs: number; readonly untilMs: number };
 }
 
 const malformedError = (): Error => new Error('a stored timer or effect is malformed');
 
-const tokensPerBlock = 6;
-
 function encodeBlock(block: Block): unknown[] {
-  const { digests, isGuilty, isNarrowed, kind, name, slot } = block;
-  return [blockKinds.indexOf(kind), name, slot, digests.join(' '), isNarrowed, isGuilty];
+  const { digests, isGuilty, isNarrowed, kind, name, period, slot } = block;
+  const [start, text] = [[blockKinds.indexOf(kind), name, slot], digests.join(' ')];
+  if (period === undefined) return [...start, text, isNarrowed, isGuilty];
+  return [...start, period.timeMs, period.untilMs, text, isNarrowed];
 }
 
+/** An early block has two times after its slot, which matter only for an overrun, and no guilt. */
 function decodeBlocks(tokens: readonly unknown[]): Block[] {
-  return Array.from({ length: tokens.length / tokensPerBlock }, (_, i) => {
-    const [kindIndex, name, slot, text, isNarrowed, isGuilty] = tokens.slice(
-      i * tokensPerBlock,
-      (i + 1) * tokensPerBlock,
-    );
+  const blocks: Block[] = [];
+  for (let at = 0; at < tokens.length; ) {
+    const isEarly = typeof tokens[at + 3] === 'number';
+    const [kindIndex, name, slot, ...rest] = tokens.slice(at, (at += isEarly ? 7 : 6));
+    const [timeMs, untilMs] = isEarly ? rest.splice(0, 2) : [];
+    const [text, isNarrowed, isGuilty = false] = rest;
     const digests = text === '' ? [] : (text as string).split(' ');
     const kind = blockKinds[kindIndex as number];
-    if (kind === undefined) throw malformedError();
-    return { kind, name, slot, digests, isNarrowed, isGuilty } as Block;
-  });
+    const isOverrun = kind !== 'call' && kind !== 'timer';
+    if (kind === undefined || (isOverrun && !isEarly)) throw malformedError();
+    const period = isOverrun && { period: { timeMs, untilMs } };
+    blocks.push({ kind, name, slot, digests, isNarrowed, isGuilty, ...period } as Block);
+  }
+  return blocks;
 }
 
 /** What is saved besides the items. */
@@ -268,9 +277,12 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
-    '(( number){3}( string| object){3}( number){2})?' +
-    '| number( number string number string boolean boolean)*)$',
+    '(( number){3}( string| object){3}( number){0,2})?' +
+    '| number( number string number( string boolean boolean| number number string boolean))*)$',
 );
+
+/** The headers from before commit 0fd7b2993. */
+const olderHeaderTypes = /^number( number){0,2}( \w+ string( number){1,2} string boolean)*$/;
 
 /** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */
 export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecord {
@@ -278,11 +290,11 @@ export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecor
   const [id, kindIndex, name, packed, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
   const kind = kinds[kindIndex as number];
   const isItem = kind !== undefined && packed instanceof Uint8Array;
-  if (
-    !recordTypes.test(tokens.map((t) => typeof t).join(' ')) ||
-    isItem !== (typeof name === 'string')
-  )
-    throw malformedError();
+  const types = tokens.map((token) => typeof token).join(' ');
+  if (!recordTypes.test(types) || isItem !== (typeof name === 'string'))
+    throw olderHeaderTypes.test(types)
+      ? olderFormatError('the list of pending timers and effects')
+      : malformedError();
   if (!isItem)
     return {
       nextId: id as number,
@@ -290,7 +302,8 @@ export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecor
       extraTimers: name as number,
       blocks: decodeBlocks(tokens.slice(3)),
     };
-  const [started, ended, soloAttempts, waitsFor, error, message, withdrawn, suspectedIn] = rest;
+  const [started, ended, soloAttempts, waitsFor, error, message, withdrawn = 0, suspectedIn = 0] =
+    rest;
   const stored = { started, ended, withdrawn, soloAttempts, waitsFor, error, message, suspectedIn };
   const status = rest.length === 0 ? initialStatus : shareStatus(stored as WorkStatus);
   const payload = toLatin1(packed);

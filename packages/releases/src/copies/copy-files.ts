@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Logger } from '@rsl/core';
-import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
+import { encodeCheckedJson, olderFormatError, parseCheckedJson } from '@rsl/core/protocol';
 import { removeFileSync, replaceFile, syncDirectorySync } from '@rsl/platform';
 import { createDirectory, withStorageErrors } from '@rsl/storage/data-files';
 import type { Copy } from './copy.ts';
@@ -36,19 +36,25 @@ export class CopyFiles {
     this.#shared = shared;
   }
 
-  /** Lists the intact copies. Throws RSL_INCOMPATIBLE for a newer format. */
+  /** Lists the intact copies. Throws RSL_INCOMPATIBLE for a newer format, or if all are too old. */
   list(logger: Logger): Map<string, CopySummary> {
     const intact = new Map<string, CopySummary>();
+    const unreadable: string[] = [];
     for (const id of this.#withStorageErrors(() => this.#listIds())) {
       const file = this.#fileOf(id);
       const summary = this.#isShared(id) ? this.#shared.get(id)?.summary : this.#readSummary(id);
       if (summary === undefined) {
-        logger.warn({ event: 'corrupt-release', file }, 'ignoring a corrupt copy of a release');
+        unreadable.push(file);
         continue;
       }
       intact.set(id, summary);
       this.#shared.set(id, { file, summary });
     }
+    const older = unreadable.filter((file) => isOlderCopy(this.#readText(file)));
+    // Next to a later copy, an older one is only left over.
+    if (intact.size === 0 && older[0] !== undefined) throw olderFormatError(older[0]);
+    for (const file of unreadable.filter((one) => !older.includes(one)))
+      logger.warn({ event: 'corrupt-release', file }, 'ignoring a corrupt copy of a release');
     return intact;
   }
 
@@ -66,9 +72,13 @@ export class CopyFiles {
   #readPacked(id: string): Copy | undefined {
     const file = this.#fileOf(id);
     if (!fs.existsSync(file)) return undefined;
-    const text = this.#withStorageErrors(() => fs.readFileSync(file, 'utf8'));
-    const fields = parseCheckedJson(text, { file, version: formatVersion });
+    const stored = parseCheckedJson(this.#readText(file), { file, version: formatVersion });
+    const fields = stored && !('checks' in stored) ? { ...earlyFields, ...stored } : stored;
     return isCopy(fields) && fields.id === id ? fields : undefined;
+  }
+
+  #readText(file: string): string {
+    return this.#withStorageErrors(() => fs.readFileSync(file, 'utf8'));
   }
 
   /** Makes `copy` durable, and marks it as the most recently used. */
@@ -145,6 +155,19 @@ export class CopyFiles {
 /** The texts are compressed, because every start reads and checks all files. */
 const pack = (text: string): string => deflateRawSync(text, { level: 1 }).toString('base64');
 const unpack = (text: string): string => String(inflateRawSync(Buffer.from(text, 'base64')));
+
+/** Stands for the fields that commit 0fd7b2993 of RSL did not store. The file stays as it is. */
+const earlyFields = { checks: pack(''), needs: [], nodeMajor: 0 };
+
+/** True for a copy from before commit 0fd7b2993, which held neither packages nor `requests`. */
+function isOlderCopy(text: string): boolean {
+  try {
+    const names = Object.keys(JSON.parse(text) as object).toSorted();
+    return /^(checksum,)?code,format,index,map$/.test(names.join());
+  } catch {
+    return false;
+  }
+}
 
 const convert = (copy: Copy, change: (text: string) => string): Copy => ({
   ...summaryOf(copy),

@@ -8,7 +8,7 @@ export interface Copy {
   /** The release's ID: a hash of `index`, `checks`, and `code` without the names of its files. */
   readonly id: string;
   readonly code: string;
-  /** inserted-checks.ts, as a CommonJS script. */
+  /** inserted-checks.ts, as a CommonJS script. Empty in an early copy; see early-checks.ts. */
   readonly checks: string;
   /** What the copy takes from the library that runs it; see library-needs.ts. */
   readonly needs: readonly string[];
@@ -24,6 +24,8 @@ export interface Copy {
   /** The source map as JSON; see source-map.ts. */
   readonly map: string;
 }
+
+export const isEarlyCopy = ({ checks }: Copy): boolean => checks === '';
 
 /**
  * The variables that a copy has in place of `import.meta` and `process`. The module declares the

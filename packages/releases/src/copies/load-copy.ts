@@ -19,11 +19,13 @@ import {
 import { packageNameOf } from './bundle/sources.ts';
 import {
   type Copy,
+  isEarlyCopy,
   ownProcessRequest,
   startFunctions,
   startsNodeProblem,
   variables,
 } from './copy.ts';
+import { earlyChecks } from './early-checks.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
@@ -63,7 +65,7 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
   };
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', definition, mapStack, reload };
+    return { kind: 'copy', isEarly: isEarlyCopy(copy), definition, mapStack, reload };
   };
   return reload();
 }
@@ -158,6 +160,7 @@ class CopyScript {
   }
 
   #loadChecks(): Record<string, unknown> {
+    if (isEarlyCopy(this.#copy)) return earlyChecks;
     const module = { exports: {} as { createChecks: typeof createChecks } };
     const options = { filename: 'rsl-checks.js', parsingContext: findOwnContext() };
     vm.compileFunction(this.#copy.checks, ['module'], options)(module);

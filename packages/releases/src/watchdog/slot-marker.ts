@@ -16,10 +16,23 @@ export interface Marker extends Omit<UnfinishedSlot, 'isStuck'> {
 
 const fileOf = (dataDir: string): string => join(dataDir, 'executing-slot');
 
+/**
+ * Commit 0fd7b2993 of RSL counted no attempts, and wrote a line for each handler that it had seen
+ * in the slot. Of several handlers, any may have been running. Returns any other text as it is.
+ */
+function convertEarlyMarker(text: string): string {
+  const [header = '', ...handlers] = text.split('\n').slice(0, -1);
+  const [, slot, replay] = /^(\d+) \1( replay)?$/.exec(header) ?? [];
+  if (slot === undefined) return text;
+  const names = JSON.stringify([handlers.length === 1 ? handlers[0] : '', '']);
+  return `${slot} ${slot} 1${replay ?? ' live'}\n${names}\n`;
+}
+
 /** Returns undefined unless the marker is intact. */
 export function readMarker(dataDir: string): Marker | undefined {
   try {
-    const [header = '', names = ''] = fs.readFileSync(fileOf(dataDir), 'utf8').split('\n');
+    const text = fs.readFileSync(fileOf(dataDir), 'utf8');
+    const [header = '', names = ''] = convertEarlyMarker(text).split('\n');
     const [, slot, attempts, kind, waited] =
       /^(\d+) \1 (\d+) (live|replay)( waited)?$/.exec(header) ?? [];
     const [handler, place] = JSON.parse(names) as unknown[];
