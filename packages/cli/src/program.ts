@@ -54,7 +54,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
   addUnblockCommand(root);
   addSnapshotCommands(root);
   addOfflineCommands(root, options.machine);
-  addInspectCommands(root);
+  addInspectCommands(root, options.machine);
   addDoctorCommand(root, options.doctor);
   remoteCommand(root, 'reset-time')
     .description("Moves the group's time back. Run it after correcting clocks that were ahead.")

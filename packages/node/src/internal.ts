@@ -10,6 +10,7 @@ export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export type { NodeMachine, NodeSnapshotOptions } from './api.ts';
 export { writeBackup } from './storage/backup.ts';
 export { checkNoLaterSlots } from './storage/check-backup.ts';
+export { checkLoadable } from './storage/check-loadable.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
 export { openHost } from './host/start-host.ts';
 export { assembleNode } from './startup/start-node.ts';

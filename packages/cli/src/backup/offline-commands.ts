@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { lockLog } from '@rsl/log-file';
-import { checkNoLaterSlots } from '@rsl/node/internal';
+import { checkLoadable, checkNoLaterSlots } from '@rsl/node/internal';
 import { restoreBackup } from '@rsl/snapshot/offline';
 import { type Command, Option } from 'commander';
 import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
@@ -33,7 +33,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--group <name>', 'name of the new group; required for a host', parseGroupName)
     .option('--on-host', '--data is for a host that has never been started', false)
     .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
-    .action(restore);
+    .action((backup: string, options: RestoreOptions) => restore(backup, options, builtIn));
   if (builtIn === undefined)
     root
       .command('export')
@@ -76,7 +76,11 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .action((options: RecoverOptions) => withProgress(() => recover({ ...options, builtIn })));
 }
 
-async function restore(backup: string, options: RestoreOptions): Promise<void> {
+async function restore(
+  backup: string,
+  options: RestoreOptions,
+  builtIn: BuiltInMachine | undefined,
+): Promise<void> {
   const { data, group = 'default', onHost, slot } = options;
   const isHost = onHost || isHostDirectory(data);
   if (isHost && options.group === undefined)
@@ -86,6 +90,9 @@ async function restore(backup: string, options: RestoreOptions): Promise<void> {
   const lock = isHost && existsSync(join(log, 'identity')) ? await lockLog(log) : undefined;
   try {
     const store = await prepareTarget('data', data, isHost ? group : undefined);
+    await withProgress(() =>
+      checkLoadable({ backup, onProgress: showOfflineProgress }, builtIn?.().stateMachine),
+    );
     const source = { backup, group, ...(slot !== undefined && { slot }) };
     const { bytes, initialState, location } = await withProgress(() =>
       store((to) => restoreBackup({ ...source, to, onProgress: showOfflineProgress })),

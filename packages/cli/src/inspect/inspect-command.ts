@@ -1,5 +1,6 @@
 /** Defines the `inspect log` and `inspect snapshots` subcommands. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { BuiltInMachine } from '../backup/replay.ts';
 import { formatFailure } from '../common/failure.ts';
 import { parseSlot } from '../common/option-parsers.ts';
 import { type InspectLogOptions, printLog } from './inspect-log.ts';
@@ -9,7 +10,7 @@ import { TextWriter } from './text-writer.ts';
 const slotMax = Number.MAX_SAFE_INTEGER;
 const jsonHelp = 'print one JSON object per line; the last line is the summary';
 
-export function addInspectCommands(root: Command): void {
+export function addInspectCommands(root: Command, builtIn?: BuiltInMachine): void {
   const inspect = root
     .command('inspect')
     .description('Examines the files of a replica without modifying them.');
@@ -35,9 +36,9 @@ export function addInspectCommands(root: Command): void {
     .argument('<directory>', 'a data directory, or a directory of snapshots or backups')
     .option('--group <name>', 'the group, if the directory belongs to a host')
     .option('--json', jsonHelp, false)
-    .option('--verify', 'read and verify the content of each snapshot', false)
+    .option('--verify', 'verify and decode the content of each snapshot', false)
     .action((directory: string, options: Omit<InspectSnapshotsOptions, 'directory'>) =>
-      runInspection((output) => printSnapshots({ directory, ...options }, output)),
+      runInspection((output) => printSnapshots({ directory, ...options, builtIn }, output)),
     );
 }
 

@@ -1,12 +1,15 @@
 /** `inspect snapshots`: prints the contents of a snapshot directory. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { isRslError } from '@rsl/core';
+import { checkLoadable } from '@rsl/node/internal';
 import {
   type InspectedDownload,
   type InspectedSnapshot,
   inspectSnapshots,
   type SnapshotsReport,
 } from '@rsl/snapshot/inspect';
+import type { BuiltInMachine } from '../backup/replay.ts';
 import { sourceFilesOf } from '../common/offline-log.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
 import { formatDamage, formatInUseWarning, formatMembership } from './format-common.ts';
@@ -18,20 +21,53 @@ export interface InspectSnapshotsOptions {
   readonly json: boolean;
   /** Read and verify the content, not just headers and footers. */
   readonly verify: boolean;
+  readonly builtIn?: BuiltInMachine | undefined;
 }
 
 export async function printSnapshots(
-  { directory: data, group, json, verify }: InspectSnapshotsOptions,
+  { builtIn, directory: data, group, json, verify }: InspectSnapshotsOptions,
   output: TextWriter,
 ): Promise<SnapshotsReport> {
   const inData = path.join(sourceFilesOf({ data, group }), 'snapshots');
   const directory = existsSync(inData) ? inData : data;
   const onProgress = (done: number, total: number): void =>
     showOfflineProgress({ kind: 'verifying', done, total });
-  const report = await withProgress(() => inspectSnapshots(directory, { verify, onProgress }));
+  const report = await withProgress(async () =>
+    addLoadFailures(await inspectSnapshots(directory, { verify, onProgress }), builtIn),
+  );
   if (json) await output.writeLine(JSON.stringify({ kind: 'snapshots', ...report }));
   else for (const line of formatReport(report)) await output.writeLine(line);
   return report;
+}
+
+/** Reports a verified snapshot as damaged if it cannot be loaded. Throws RSL_INCOMPATIBLE. */
+async function addLoadFailures(
+  report: SnapshotsReport,
+  builtIn: BuiltInMachine | undefined,
+): Promise<SnapshotsReport> {
+  const failures = new Map<string, string>();
+  for (const { file, meta, verified } of report.snapshots) {
+    if (verified !== true || meta?.slot === 0) continue;
+    try {
+      const options = { backup: file, onProgress: showOfflineProgress };
+      await checkLoadable(options, builtIn?.().stateMachine);
+    } catch (error) {
+      if (!existsSync(file)) continue; // A running replica has replaced the snapshot.
+      if (!isRslError(error) || error.code === 'RSL_INCOMPATIBLE') throw error;
+      failures.set(file, error.message);
+    }
+  }
+  return {
+    ...report,
+    snapshots: report.snapshots.map((snapshot) =>
+      failures.has(snapshot.file) ? { ...snapshot, verified: false } : snapshot,
+    ),
+    damage: [
+      ...report.damage,
+      ...Array.from(failures, ([file, problem]) => ({ file, offset: 0, problem })),
+    ],
+    damageCount: report.damageCount + failures.size,
+  };
 }
 
 function* formatReport(report: SnapshotsReport): Generator<string> {

@@ -5,6 +5,7 @@ import { InvalidOptionError } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/protocol';
 import * as offline from '@rsl/snapshot/offline';
 import { checkNoLaterSlots } from './check-backup.ts';
+import { checkLoadable } from './check-loadable.ts';
 
 /** The node that receives the state. */
 export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
@@ -32,13 +33,18 @@ export async function createSnapshot<S>(
   return offline.createSnapshot({ ...rest, ...(await targetOf({ ...options })) });
 }
 
-/** Fills `dataDir` with a verified copy of a snapshot, from which a new group starts. */
+/**
+ * Fills `dataDir` with a verified copy of a snapshot, from which a new group starts. Rejects with
+ * RSL_LOAD_FAILED, and writes nothing, if a state from `defineMachine` cannot be decoded.
+ */
 export async function restoreBackup(
   options: NewNode & BackupSource,
 ): Promise<offline.RestoredBackup> {
   const { dataDir: _, ...rest } = { ...options };
   await checkNoLaterSlots(rest.backup);
-  return offline.restoreBackup({ ...rest, ...(await targetOf({ ...options })) });
+  const target = await targetOf({ ...options });
+  await checkLoadable({ backup: rest.backup });
+  return offline.restoreBackup({ ...rest, ...target });
 }
 
 /** Like `restoreBackup`, but applies `edit` or `transform` to the copied state. */

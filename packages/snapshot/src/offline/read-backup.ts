@@ -30,6 +30,8 @@ export interface BackupContent {
   readonly timeMs: number;
   /** The application version with which the state was saved. */
   readonly version: number;
+  /** True if the group ran a release, as it does with a machine from `defineMachine`. */
+  readonly hasRelease: boolean;
   /** Streams the bytes that the state machine saved. Each call starts from the first byte. */
   readState(): AsyncIterable<Uint8Array>;
 }
@@ -52,7 +54,8 @@ export async function readBackup<T>(
   }
   try {
     const { settings, slot, timeMs } = await new ImageReader(streamContent(reader)).readHeader();
-    return await use({ slot, timeMs, version: settings.applicationVersion, readState });
+    const { applicationVersion: version, release } = settings;
+    return await use({ slot, timeMs, version, hasRelease: release !== undefined, readState });
   } finally {
     await reader.close();
   }
