@@ -25,8 +25,9 @@ import {
   versionProblemOf,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { frameError, RslError } from '../errors/errors.ts';
+import { frameError, isRslError, RslError } from '../errors/errors.ts';
 import { newerFormatError } from '../errors/newer-format.ts';
+import { olderFormatError } from '../errors/older-format.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
@@ -76,7 +77,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
 
 /**
  * Splits an image into header and body. `readHeader` throws RSL_FRAME_INVALID if the header is bad,
- * and RSL_INCOMPATIBLE if a later RSL version wrote it.
+ * and RSL_INCOMPATIBLE if a later RSL version wrote it, or one from before the first release.
  */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
@@ -101,19 +102,12 @@ export class ImageReader {
     const layout = fields.u8();
     if (layout > imageLayout) throw newerFormatError('the snapshot', 'layout', layout, imageLayout);
     if (layout === 0) throw frameError('the image has the invalid layout 0');
-    const settings = readGroupSettings(fields);
-    // Check the protocol version now: a later version may lay out the other fields differently. The
-    // application version does not affect the header, so accept any.
-    const problem = versionProblemOf(settings, applicationVersionMax);
-    if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
-    const slot = fields.slot();
-    const timeMs = fields.u64();
-    const highestBatchBallot = fields.ballot();
-    const hasChecksums = fields.u8() === 1;
-    const storedChecksums = { values: fields.u32(), outcomes: fields.u32() };
-    const sessions = decodeSessions(fields.raw(fields.remaining));
-    const checksums = hasChecksums ? storedChecksums : undefined;
-    return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
+    try {
+      return readFields(fields);
+    } catch (error) {
+      // The checksum matches, so the header is as it was written, before its layout was settled.
+      throw isRslError(error, 'RSL_FRAME_INVALID') ? olderFormatError('the snapshot') : error;
+    }
   }
 
   async *readBody(): AsyncGenerator<Uint8Array, void, void> {
@@ -144,6 +138,22 @@ export class ImageReader {
     this.#buffered = this.#bufferedBytes === 0 ? [] : [bytes.subarray(count)];
     return bytes.subarray(0, count);
   }
+}
+
+function readFields(fields: ByteReader): ImageHeader {
+  const settings = readGroupSettings(fields);
+  // Check the protocol version now: a later version may lay out the other fields differently. The
+  // application version does not affect the header, so accept any.
+  const problem = versionProblemOf(settings, applicationVersionMax);
+  if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
+  const slot = fields.slot();
+  const timeMs = fields.u64();
+  const highestBatchBallot = fields.ballot();
+  const hasChecksums = fields.u8() === 1;
+  const storedChecksums = { values: fields.u32(), outcomes: fields.u32() };
+  const sessions = decodeSessions(fields.raw(fields.remaining));
+  const checksums = hasChecksums ? storedChecksums : undefined;
+  return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
 }
 
 /** Returns an image with an empty body, no sessions, and the given application version. */

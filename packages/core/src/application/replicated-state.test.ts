@@ -1,4 +1,5 @@
 /** Tests saving and loading snapshot images. */
+import { crc32 } from '@rsl/bytes';
 import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -197,6 +198,14 @@ describe('an invalid image leaves the state unchanged', () => {
       flipped[bit >> 3] = (flipped[bit >> 3] as number) ^ (1 << (bit & 7));
       expect(await loadInvalid(flipped), `bit ${bit}`).toBe('RSL_FRAME_INVALID');
     }
+  });
+
+  test('an intact header that lacks a field is refused as too old', async () => {
+    const image = await collect(machineAfter('a', 'b').standalone.state.save());
+    const header = image.subarray(8, 8 + 20);
+    image.writeUInt32LE(header.length, 0);
+    image.writeUInt32LE(crc32(header), 4);
+    expect(await loadInvalid(image)).toBe('RSL_INCOMPATIBLE');
   });
 
   test('random bytes', async () => {

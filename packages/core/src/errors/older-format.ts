@@ -3,7 +3,7 @@ import { RslError } from './errors.ts';
 
 /**
  * Returns the RSL_INCOMPATIBLE error for data in a format that no released version has written.
- * Such data is not corrupt, so the caller must not repair, skip or delete it. `what` names the data.
+ * `what` names the data. It is not corrupt, so the caller must not repair, skip or delete it.
  */
 export const olderFormatError = (what: string): RslError =>
   new RslError(

@@ -33,9 +33,14 @@ test.each(commands)('encodes and decodes the documented bytes: %j', (command, by
   expect(decodeControl(bytesOf(bytes))).toEqual(command);
 });
 
-test.each(commands)('rejects a truncated or overlong command: %j', (_, bytes) => {
+test.each(commands)('rejects a truncated or overlong command: %j', (control, bytes) => {
   for (let length = 0; length < bytes.length; length += 2) {
-    expect(() => decodeControl(bytesOf(bytes.slice(0, length)))).toThrowError(invalidFrame);
+    // Before the first released version, a switch ended after its first release, 'ab'.
+    const isOlder = control.kind === 'switch' && bytes.slice(0, length).endsWith('026162');
+    const older = expect.objectContaining({ code: 'RSL_INCOMPATIBLE' });
+    expect(() => decodeControl(bytesOf(bytes.slice(0, length)))).toThrowError(
+      isOlder ? older : invalidFrame,
+    );
   }
   expect(() => decodeControl(bytesOf(`${bytes}00`))).toThrowError(invalidFrame);
 });

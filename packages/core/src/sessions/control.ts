@@ -21,6 +21,7 @@ import {
   type ReleaseId,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
+import { olderFormatError } from '../errors/older-format.ts';
 import { frameError } from '../errors/errors.ts';
 import type { Value } from '../paxos/value.ts';
 import type { SessionKey } from './session-key.ts';
@@ -119,6 +120,7 @@ function readControl(reader: ByteReader): Control {
   if (kind === tags.resetTime) return { kind: 'reset-time' };
   if (kind === tags.switch) {
     const [number, version, id] = [reader.u32(), reader.u16(), reader.shortText()];
+    if (reader.remaining === 0) throw olderFormatError('a switch of releases in the log');
     return { kind: 'switch', number, version, id, migratesFrom: reader.shortText() || undefined };
   }
   throw frameError(`unknown control command kind ${kind}`);

@@ -1,7 +1,7 @@
 /**
  * Blocks handlers as the slots of an *early release* did, which commit 0fd7b2993 of RSL has stored.
- * A handler then had one block for all skipped slots. And an *overrun*, a call or timer that ran out
- * of steps, blocked its repetitions for a while. A replay must do the same.
+ * A handler then had one block for all skipped slots. And an *overrun*, a call or timer that ran
+ * out of steps, blocked its repetitions for a while. A replay must do the same.
  */
 import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';

@@ -7,7 +7,7 @@ import { type BackupContent, readBackup, type ReadBackupOptions } from '@rsl/sna
 /**
  * Verifies a backup, and decodes its settings and sessions. Loads the state into `machine`, if
  * given, and closes that. Otherwise decodes a state from `defineMachine`, with its timers and
- * effects. Only its own code can read the state of a byte-level machine, and a backup holds no code.
+ * effects. Only a byte-level machine can read its own state, and a backup holds no code.
  *
  * Rejects like `readBackup`, or with RSL_LOAD_FAILED. Writes nothing, and executes nothing.
  */

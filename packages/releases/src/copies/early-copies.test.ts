@@ -71,7 +71,7 @@ test('an early copy is listed and kept, and its file does not change', () => {
   expect(fs.readFileSync(join(dataDir, 'releases', `${id}.json`), 'utf8')).toBe(text);
 });
 
-test('an early release fails a call that runs out of steps, and its repetitions for a minute', () => {
+test('an early release fails a call that runs out of steps, and then its repetitions', () => {
   const { call, instance } = startEarly();
   expect(call('spin', 11)).toMatchObject({ mistake: 'steps' });
   expect(call('spin', 10)).toBeUndefined();
