@@ -1,45 +1,82 @@
 /**
- * `npm run fixtures`: adds the fixtures of the next RSL version, as this code writes them. See
- * docs/reference/compatibility.md.
+ * `npm run fixtures -- COMMIT`: adds the folder of a released commit, which that commit's own code
+ * writes in a temporary checkout. See docs/reference/compatibility.md.
  */
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readFiles, writeArchive } from './archive.ts';
-import { writeHostFixture, writeLocalNodeFixture, writeNodeFixture } from './node-fixtures.ts';
-import { fixtureFile, listVersions, versionsFolder } from './versions.ts';
-import { formatSamples, interfaceSamples } from './samples/index.ts';
-import { writeServerFixture } from './server-fixtures.ts';
+import { extractCommit, findCommit, workingTree } from '../e2e/mixed-versions/revision.ts';
+import { exitWithUsageError } from '../e2e/suite.ts';
+import { digestOf, readOnlyCommit, releasedCommits, versionsFolder } from './versions.ts';
 
-const writers: Record<string, (folder: string, scratch: string) => Promise<void>> = {
-  'node-file': (folder, scratch) => writeNodeFixture(folder, scratch, 'file'),
-  'node-nvm': (folder, scratch) => writeNodeFixture(folder, scratch, 'nvm'),
-  'local-node': writeLocalNodeFixture,
-  host: writeHostFixture,
-  'server-file': (folder, scratch) => writeServerFixture(folder, scratch, 'file'),
-  'server-nvm': (folder, scratch) => writeServerFixture(folder, scratch, 'nvm'),
-};
+const onSources = ['--conditions=@rsl/source', '--import', './tools/repo/build/run-sources.mjs'];
 
-async function addVersion(version: string): Promise<void> {
-  const temp = fs.mkdtempSync(join(tmpdir(), 'rsl-fixtures-'));
-  try {
-    const archives = new Map<string, object>();
-    archives.set('samples', { ...formatSamples(), ...interfaceSamples() });
-    for (const [name, write] of Object.entries(writers)) {
-      console.log(`Writing ${name}`);
-      const folder = join(temp, name);
-      fs.mkdirSync(folder);
-      await write(folder, join(temp, `${name}-scratch`));
-      archives.set(name, readFiles(folder));
-    }
-    fs.mkdirSync(join(versionsFolder, version));
-    for (const [name, content] of archives) writeArchive(fixtureFile(version, name), content);
-  } finally {
-    fs.rmSync(temp, { recursive: true, force: true });
-  }
+function run(cwd: string, program: string, ...args: string[]): void {
+  const { status } = spawnSync(program, args, { cwd, stdio: 'inherit' });
+  if (status !== 0) throw new Error(`"${program} ${args.join(' ')}" failed in ${cwd}`);
 }
 
-parseArgs({}); // Refuses any argument, so that `--help` does not add a version.
-fs.mkdirSync(versionsFolder, { recursive: true });
-await addVersion(String(Number(listVersions().at(-1) ?? 0) + 1));
+/** Compiling SQLite takes minutes, so a checkout with the same driver gets this one's binary. */
+function buildSqlite(checkout: string): void {
+  const driverIn = (root: string): string =>
+    fs.realpathSync(join(root, 'packages/state-sqlite/node_modules/better-sqlite3'));
+  const [own, other] = [driverIn(workingTree.root), driverIn(checkout)];
+  const binary = 'build/Release/better_sqlite3.node';
+  const versionOf = (driver: string): string => basename(dirname(dirname(driver)));
+  if (versionOf(own) === versionOf(other) && fs.existsSync(join(own, binary)))
+    fs.cpSync(join(own, binary), join(other, binary));
+  const script = "import('./tools/repo/native/sqlite-setup.ts').then(({ setup }) => setup())";
+  run(checkout, process.execPath, ...onSources, '--eval', script);
+}
+
+function writeFolder(commit: string, checkout: string, folder: string): void {
+  extractCommit(commit, checkout);
+  const { packageManager } = JSON.parse(fs.readFileSync(join(checkout, 'package.json'), 'utf8'));
+  const pnpm = ['exec', '--yes', `--package=${packageManager}`, '--', 'pnpm'];
+  const filters = ['--filter=!@rsl/stryker', '--filter=!@rsl/fuzz'];
+  run(checkout, 'npm', ...pnpm, 'install', '--frozen-lockfile', ...filters);
+  buildSqlite(checkout);
+  const write = (file: string, ...args: string[]): void =>
+    run(checkout, process.execPath, ...onSources, `tools/formats/${file}`, folder, ...args);
+
+  // The first two released commits hold the result of `write-basics.ts`, and lack `programs`.
+  const basics = join(checkout, 'tools/formats/versions/1');
+  if (fs.existsSync(basics)) {
+    fs.cpSync(basics, folder, { recursive: true });
+    const programs = 'tools/formats/programs';
+    fs.cpSync(join(workingTree.root, programs), join(checkout, programs), { recursive: true });
+  } else {
+    run(checkout, 'npm', 'run', 'build');
+    fs.mkdirSync(folder);
+    // The servers start faster from the build.
+    process.env['RSL_PROGRAMS'] = 'production';
+    write('write-basics.ts');
+  }
+  write('programs/write-data.ts');
+  if (!commit.startsWith(readOnlyCommit)) write('programs/write-shapes.ts');
+}
+
+const { positionals } = parseArgs({ allowPositionals: true });
+if (positionals.length !== 1) exitWithUsageError('Usage: npm run fixtures -- COMMIT');
+const commit = findCommit(positionals[0] as string);
+const name = commit.slice(0, 9);
+const target = join(versionsFolder, name);
+if (fs.existsSync(target))
+  exitWithUsageError(`${target} exists, and the fixtures of a released commit never change.`);
+
+const temp = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'rsl-fixtures-')));
+try {
+  const [checkout, folder] = [join(temp, 'checkout'), join(temp, 'folder')];
+  fs.mkdirSync(checkout);
+  writeFolder(commit, checkout, folder);
+  fs.cpSync(folder, target, { recursive: true });
+} finally {
+  fs.rmSync(temp, { recursive: true, force: true });
+}
+console.log(
+  releasedCommits.includes(name)
+    ? `${name} is already released, so the tests accept only its original folder, which git has.`
+    : `Append ['${name}', '${digestOf(target)}'] to releasedDigests in tools/formats/versions.ts.`,
+);

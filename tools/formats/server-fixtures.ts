@@ -48,7 +48,7 @@ const transaction = [
 ];
 
 /** What `writes` and `transaction` must have caused. These replies are written by hand. */
-const checks: readonly Check[] = [
+export const checks: readonly Check[] = [
   ['GET $:string', '\x00\xffbinary'],
   ['PEXPIRETIME $:expiring', expiryMs],
   ['PEXPIRETIME $:string', -1],

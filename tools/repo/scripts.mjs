@@ -170,10 +170,7 @@ const scripts = {
       ? [buildCode, onBuild('tools/fuzz/conversations/main.ts', ...args.slice(1))]
       : [onSources('tools/fuzz/main.ts', ...args)],
   bench,
-  fixtures: (args) => [
-    buildCode,
-    { ...onSources('tools/formats/main.ts', ...args), env: { RSL_PROGRAMS: 'production' } },
-  ],
+  fixtures: (args) => [onSources('tools/formats/main.ts', ...args)],
   tarballs: () => [buildAll, onBuild('tools/repo/publishing/write-tarballs.ts')],
   changeset: (args) => [exec('changeset', ...args)],
   // npm would run a script named `publish` as a hook of `npm publish`.

@@ -25,7 +25,8 @@ import {
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
 
 // Published encodings must never change: replicas of different versions exchange frames and read
-// old logs. Any change to these bytes is a new format and needs a new version number.
+// old logs. Any change to these bytes is a new format and needs a new version number, which
+// tools/formats checks by comparing the file with that of each released commit.
 const file = new URL('fixtures/frames.json', import.meta.url);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const actual: Record<string, string> = Object.fromEntries([

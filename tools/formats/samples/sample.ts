@@ -1,6 +1,6 @@
 /**
- * A *sample* is the output of an encoder for a fixed input. Each RSL version stores its samples,
- * and later code must produce the same ones, or an earlier version could not read what it writes.
+ * A *sample* is the output of an encoder for a fixed input. Each released commit stores its
+ * samples, and later code must produce the same ones or raise a number; see ../format-rules.ts.
  */
 
 /** Bytes in hex, or text, by name. */

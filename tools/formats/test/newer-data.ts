@@ -6,10 +6,10 @@ import { crc32 } from 'node:zlib';
 import { inspectLog } from '@rsl/log-file/inspect';
 import { expect } from 'vitest';
 import { listPaths } from '../archive.ts';
-import { listVersions } from '../versions.ts';
+import { releasedCommits } from '../versions.ts';
 import { copyFixture } from './open-fixtures.ts';
 
-export const newestVersion = listVersions().at(-1) as string;
+export const newestVersion = releasedCommits.at(-1) as string;
 
 export function editFile(file: string, edit: (bytes: Buffer) => void): void {
   const bytes = fs.readFileSync(file);

@@ -1,5 +1,5 @@
 /**
- * This code writes the same bytes as every RSL version, which can thus read them after a rollback.
+ * This code writes the same bytes as every released commit that has the same format numbers.
  * If a test fails, see "How a format changes" in docs/reference/compatibility.md.
  */
 import fs from 'node:fs';
@@ -19,15 +19,21 @@ import { describe, expect, test } from 'vitest';
 import { readArchive } from '../archive.ts';
 import { ItemsStore } from '../items-store.ts';
 import { hostGroups } from '../node-fixtures.ts';
-import { fixtureFile, listVersions } from '../versions.ts';
+import {
+  adviceFor,
+  findUnnumberedChanges,
+  hasSameNumbers,
+  numberedCommits,
+  releasedNumbers,
+} from '../format-rules.ts';
+import { type Format, numberOf } from '../programs/format-numbers.ts';
+import { goldenSamples } from '../programs/golden-files.ts';
+import { checks } from '../server-fixtures.ts';
+import { fixtureFile } from '../versions.ts';
 import { formatSamples, interfaceSamples } from '../samples/index.ts';
 import { clientMessages } from '../samples/messages.ts';
 import { itemsMachine, plainValues, stateValues, valuesMachine } from '../values.ts';
-import { contentsOf, copyFixture } from './open-fixtures.ts';
-
-const versions = listVersions();
-const newest = versions.at(-1) as string;
-const storedSamples = (version: string) => readArchive<string>(fixtureFile(version, 'samples'));
+import { copyFixture } from './open-fixtures.ts';
 
 /** Loads the snapshot of a fixture into a new machine, saves it, and returns both files. */
 async function saveAgain(
@@ -52,37 +58,62 @@ const createValues = async (directory: string) =>
 const createItems = async (directory: string) =>
   (await withReleases(itemsMachine, directory)).create({ store: () => new ItemsStore() });
 
-describe.each(versions)('as in version %s', (version) => {
-  test('every encoder gives the same bytes, and no name is removed or changed', () => {
-    const current = { ...formatSamples(), ...interfaceSamples() };
-    const changes = Object.entries(storedSamples(version))
+const isStableName = (name: string): boolean => /^(CLI|operation|metric|error):/.test(name);
+
+const storedSamples = (commit: string, keep: (name: string) => boolean) =>
+  Object.entries(readArchive<string>(fixtureFile(commit, 'samples'))).filter(([name]) =>
+    keep(name),
+  );
+
+test('no encoder gives other bytes under an old number', () => {
+  const storedIn = (commit: string) =>
+    Object.fromEntries(storedSamples(commit, (name) => !isStableName(name)));
+  expect(findUnnumberedChanges(formatSamples(), storedIn)).toEqual([]);
+});
+
+test('no golden file has other bytes under an old number', () => {
+  const storedIn = (commit: string) => readArchive<string>(fixtureFile(commit, 'golden'));
+  expect(findUnnumberedChanges(goldenSamples(), storedIn)).toEqual([]);
+});
+
+describe.each(numberedCommits)('compared with %s', (commit) => {
+  test('no format has a lower number', () => {
+    for (const [format, number] of Object.entries(releasedNumbers(commit)))
+      expect(numberOf(format as Format), format).toBeGreaterThanOrEqual(number);
+  });
+
+  test('no command, flag, operation, metric or error code is removed or changed', () => {
+    const current = interfaceSamples();
+    const changes = storedSamples(commit, isStableName)
       .filter(([name, stored]) => current[name] !== stored)
       .map(([name, stored]) => ({ name, stored, current: current[name] }));
     expect(changes).toEqual([]);
   });
 
-  test.each([
-    ['a node', 'node-file', createValues, undefined],
-    ['a state on disk', 'host', createItems, hostGroups.items],
-    ['a server', 'server-file', async () => new KeyValueMachine(0), undefined],
-  ])('%s saves the same snapshot file', async (_, name, create, group) => {
-    const [original, saved] = await saveAgain(version, name, create, group);
-    expect(saved).toBe(original);
-  });
+  const snapshotFormats = ['protocol version', 'layout', 'snapshot format'] as const;
+  const createServer = async () => new KeyValueMachine(0);
+  const cases = [
+    ['a node', 'node-file', createValues, undefined, snapshotFormats],
+    ['a state on disk', 'host', createItems, hostGroups.items, snapshotFormats],
+    ['a server', 'server-file', createServer, undefined, ['server version', ...snapshotFormats]],
+  ] as const;
+  for (const [title, name, create, group, formats] of cases) {
+    if (!hasSameNumbers(commit, formats)) continue;
+    test(`${title} saves the same snapshot file`, async () => {
+      const [original, saved] = await saveAgain(commit, name, create, group);
+      expect(saved, formats.map(adviceFor).join(', or ')).toBe(original);
+    });
+  }
 });
 
-describe('the newest fixtures are complete; if not, add those of the next version', () => {
-  test('they have every sample of a format', () => {
-    const stored = storedSamples(newest);
-    expect(Object.keys(formatSamples()).filter((name) => !(name in stored))).toEqual([]);
+describe('the writers of the next fixtures are complete', () => {
+  test('they have a sample of every kind of client message', () => {
     const kinds = new Set(clientMessages.map(({ kind }) => kind));
     expect(kinds).toEqual(new Set(Object.keys(clientMessageKinds)));
   });
 
   test('they have every type of value', async () => {
     const values = { ...plainValues, ...stateValues };
-    const stored = contentsOf(copyFixture(newest, 'node-file'));
-    expect([...stored.plainValues, ...stored.stateValues]).toEqual(Object.keys(values));
     expect(Object.keys(values)).toEqual(expect.arrayContaining([...binaryTypes.keys()]));
 
     const machine = valuesMachine.create();
@@ -97,9 +128,8 @@ describe('the newest fixtures are complete; if not, add those of the next versio
   });
 
   test("they have a key of each of the server's types", () => {
-    const checks = fs.readFileSync(join(copyFixture(newest, 'server-file'), 'checks.json'), 'utf8');
     const missing = Object.keys(snapshotEntryKinds).filter(
-      (type) => !new RegExp(`:${type}[ "]`).test(checks),
+      (type) => !new RegExp(`:${type}[ "]`).test(JSON.stringify(checks)),
     );
     expect(missing).toEqual(['end', 'removedKeys']);
   });

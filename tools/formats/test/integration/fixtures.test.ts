@@ -1,4 +1,4 @@
-/** This code reads the file logs, snapshots and backups of every RSL version. */
+/** This code reads the file logs, snapshots and backups of every released commit. */
 import { join } from 'node:path';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { restoreBackup, silentLogger, startHost, startNode, withReleases } from '@rsl/node';
@@ -12,14 +12,14 @@ import {
   patiently,
   unfinishedSlot,
 } from '../../node-fixtures.ts';
-import { listVersions, phases } from '../../versions.ts';
+import { phases, releasedCommits } from '../../versions.ts';
 import { runCli } from '../../server-fixtures.ts';
 import { valuesMachine } from '../../values.ts';
 import * as fixtures from '../open-fixtures.ts';
 
 const { checkValues, contentsOf, copyFixture, freeAddress, valuesOptions } = fixtures;
 
-describe.each(listVersions())('the data of version %s', (version) => {
+describe.each(releasedCommits)('the data of %s', (version) => {
   test('a node continues from its file log', () => fixtures.checkNodeFixture(version, 'file'));
 
   test('a server continues from its file log', () => fixtures.checkServerFixture(version, 'file'));

@@ -1,0 +1,11 @@
+/** If this test fails, see "How a format changes" in docs/reference/compatibility.md. */
+import { expect, test } from 'vitest';
+import { readArchive } from '../../archive.ts';
+import { findUnnumberedChanges } from '../../format-rules.ts';
+import { fieldSamples } from '../../programs/field-samples.ts';
+import { fixtureFile } from '../../versions.ts';
+
+test('releases, pending work and client messages have no other fields under an old number', async () => {
+  const storedIn = (commit: string) => readArchive<string>(fixtureFile(commit, 'fields'));
+  expect(findUnnumberedChanges(await fieldSamples(), storedIn)).toEqual([]);
+});
