@@ -18,6 +18,7 @@ import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
 import { replaceFile, retryIfOpen, syncDirectory } from '@rsl/platform';
 import { checkNoLaterSlots } from '../storage/check-backup.ts';
+import { checkLoadable } from '../storage/check-loadable.ts';
 import type { HostedRestoreOptions } from './api.ts';
 import { directoryNameOf, groupOf } from './directory-names.ts';
 
@@ -147,6 +148,7 @@ export class GroupStorage {
       );
     }
     await checkNoLaterSlots(options.backup);
+    await checkLoadable({ backup: options.backup });
     return this.#withStorageErrors(() =>
       writeGroupDirectory(this.directoryOf(group), (to) => restoreBackup({ ...options, to })),
     );

@@ -15,12 +15,13 @@ export async function checkLoadable(
   options: ReadBackupOptions,
   machine?: StateMachine,
 ): Promise<void> {
-  const check = async ({ hasRelease, readState, version }: BackupContent): Promise<void> => {
-    if (machine === undefined) return checkSavedState(readState, hasRelease);
+  const check = async (content: BackupContent): Promise<void> => {
+    const { hasRelease, version } = content;
+    if (machine === undefined) return checkSavedState(() => content.readState(), hasRelease);
     const { version: supported = 1 } = machine;
     if (version > supported)
       throw newerFormatError(options.backup, 'application', version, supported);
-    return machine.load(readState(), version);
+    return machine.load(content.readState(), version);
   };
   try {
     await readBackup(options, (content) =>
