@@ -9,10 +9,11 @@ import { defineMachine } from '@rsl/machine';
 import { machineOf, workOf } from '@rsl/machine/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CopyFiles } from './copy-files.ts';
+import type { Copy } from './copy.ts';
 import { loadCopy } from './load-copy.ts';
 
 const id = '0123456789abcdef';
-const pack = (text) => deflateRawSync(text).toString('base64');
+const pack = (text: string) => deflateRawSync(text).toString('base64');
 const code = `require("@rsl/machine").defineMachine({
   module: __rslModuleMeta.url,
   state: () => ({ count: 0 }),
@@ -26,7 +27,7 @@ const map = JSON.stringify({ version: 3, sources: [], names: [], mappings: '' })
 const early = { format: 1, id, index: 0, requests: {}, code: pack(code), map: pack(map) };
 const older = { format: 1, code, index: 0, map };
 
-function directoryWith(files) {
+function directoryWith(files: Record<string, string>) {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-early-'));
   onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
   fs.mkdirSync(join(dataDir, 'releases'));
@@ -36,28 +37,34 @@ function directoryWith(files) {
 }
 
 function startEarly() {
-  const copy = new CopyFiles(directoryWith({ [id]: encodeCheckedJson(early) })).read(id);
+  const copy = new CopyFiles(directoryWith({ [id]: encodeCheckedJson(early) })).read(id) as Copy;
   const imports = new Map([['@rsl/machine', () => ({ defineMachine })]]);
   const release = loadCopy(copy, { file: '/app/machine.js', imports, matchesSources: false });
   const later = { ...release, isEarly: false };
-  const load = (wanted) => (wanted === id ? release : later);
+  const load = (wanted: string) => (wanted === id ? release : later);
   const copies = { own: id, ids: [id, 'later'], load, async store() {} };
   const instance = machineOf(release.definition, copies).create();
   let slot = 0;
-  const contextAt = (timeMs) => ({ slot: ++slot, timeMs, version: 1, memoryBytesMax: 2 ** 30 });
+  const settings = { version: 1, memoryBytesMax: 2 ** 30, live: false, requestSnapshot() {} };
+  const contextAt = (timeMs: number) => ({ ...settings, slot: ++slot, timeMs });
   instance.releases.switchTo(id, contextAt(0));
-  const call = (name, args, timeMs = 0) => {
+  const call = (name: string, args: unknown, timeMs = 0) => {
     const bytes = instance.codec.encodeCommand({ name, args });
-    const positions = { count: 1, start: () => 0, end: () => bytes.length, session() {} };
+    const positions = {
+      count: 1,
+      start: () => 0,
+      end: () => bytes.length,
+      session: () => undefined,
+    };
     const batch = { ...contextAt(timeMs), ...positions, bytes };
-    let failure;
-    const push = (_, error) => (failure = error?.cause ?? error);
+    let failure: unknown;
+    const push = (_: unknown, error?: Error) => (failure = error?.cause ?? error);
     instance.execute(batch, { isWanted: () => true, recordError() {}, push });
-    instance.endSlot(batch);
+    instance.endSlot?.(batch);
     return failure;
   };
-  const skip = (name, args) =>
-    instance.slotSkipped([], contextAt(0), [instance.codec.encodeCommand({ name, args })]);
+  const skip = (name: string, args: unknown) =>
+    instance.slotSkipped?.([], contextAt(0), [instance.codec.encodeCommand({ name, args })]);
   const upgrade = () => instance.releases.switchTo('later', contextAt(0));
   return { call, instance, skip, upgrade };
 }
@@ -67,7 +74,7 @@ test('an early copy is listed and kept, and its file does not change', () => {
   const dataDir = directoryWith({ [id]: text });
   const files = new CopyFiles(dataDir);
   expect([...files.list(silentLogger).keys()]).toEqual([id]);
-  files.save(files.read(id));
+  files.save(files.read(id) as Copy);
   expect(fs.readFileSync(join(dataDir, 'releases', `${id}.json`), 'utf8')).toBe(text);
 });
 
