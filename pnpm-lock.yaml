@@ -1086,6 +1086,9 @@ importers:
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../packages/snapshot
+      '@rsl/state-sqlite':
+        specifier: workspace:*
+        version: link:../packages/state-sqlite
       '@rsl/storage':
         specifier: workspace:*
         version: link:../packages/storage

@@ -47,6 +47,8 @@ function writeFolder(commit: string, checkout: string, folder: string): void {
     fs.cpSync(basics, folder, { recursive: true });
     const programs = 'tools/formats/programs';
     fs.cpSync(join(workingTree.root, programs), join(checkout, programs), { recursive: true });
+    const link = join(checkout, 'tools/node_modules/@rsl/state-sqlite');
+    fs.symlinkSync(join(checkout, 'packages/state-sqlite'), link);
   } else {
     run(checkout, 'npm', 'run', 'build');
     fs.mkdirSync(folder);

@@ -1,4 +1,4 @@
-/** Lists the released commits. `versions/` has a folder of fixtures for each, which never changes. */
+/** Lists the released commits. `versions/` has the fixtures of each, which never change. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';

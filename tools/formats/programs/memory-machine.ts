@@ -7,7 +7,7 @@ export const firstMemoryMachine = defineMachine({
   module: import.meta.url,
   state: () => ({ notes: [] as string[], sum: 0 }),
   effects: { retired: effect<string>() },
-  commands: { begin: (_, text: string, context) => void context.effects.retired(text) },
+  commands: { begin: (_, text: string, context) => context.effects.retired(text) },
 });
 
 export const memoryMachine = defineMachine({

@@ -1,6 +1,6 @@
 /** The machine of work-fixture.ts whose state is in SQLite. */
 import { defineMachine, effect, onDisk } from '@rsl/node';
-import type { SqlDatabase, SqliteStore } from '../../../packages/state-sqlite/src/index.ts';
+import type { SqlDatabase, SqliteStore } from '@rsl/state-sqlite';
 import { effects, timers, workCommands } from './work-definition.ts';
 
 const schema = `
@@ -17,7 +17,7 @@ export const firstSqliteMachine = defineMachine({
   module: import.meta.url,
   state: onDisk<SqliteStore>(),
   effects: { retired: effect<string>() },
-  commands: { begin: (_, text: string, context) => void context.effects.retired(text) },
+  commands: { begin: (_, text: string, context) => context.effects.retired(text) },
 });
 
 export const sqliteMachine = defineMachine({

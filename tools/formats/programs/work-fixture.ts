@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { type NodeOptions, type RslNode, silentLogger, startNode } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
-import { SqliteStore } from '../../../packages/state-sqlite/src/index.ts';
+import { SqliteStore } from '@rsl/state-sqlite';
 import { fileLogOptions, patiently, sendInSession, unusedAddress } from '../node-fixtures.ts';
 import type { Phase } from '../versions.ts';
 import { firstMemoryMachine, memoryMachine } from './memory-machine.ts';

@@ -8,7 +8,7 @@ import { decodeRecord } from '@rsl/machine/src/work/work-item.ts';
 import { restoreBackup, silentLogger, startNode } from '@rsl/node';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { SqliteStore } from '../../../../packages/state-sqlite/src/index.ts';
+import { SqliteStore } from '@rsl/state-sqlite';
 import { setup as buildSqlite } from '../../../repo/native/sqlite-setup.ts';
 import { fileLogOptions, patiently, sendInSession, user } from '../../node-fixtures.ts';
 import { runRsl } from '../../programs/deployment-fixture.ts';

@@ -5,7 +5,7 @@ import { findUnnumberedChanges } from '../../format-rules.ts';
 import { fieldSamples } from '../../programs/field-samples.ts';
 import { fixtureFile } from '../../versions.ts';
 
-test('releases, pending work and client messages have no other fields under an old number', async () => {
+test('no release, pending work or client message has other fields under an old number', async () => {
   const storedIn = (commit: string) => readArchive<string>(fixtureFile(commit, 'fields'));
   expect(findUnnumberedChanges(await fieldSamples(), storedIn)).toEqual([]);
 });
