@@ -5,7 +5,7 @@ import { findUnnumberedChanges } from '../../format-rules.ts';
 import { fieldSamples } from '../../programs/field-samples.ts';
 import { fixtureFile } from '../../versions.ts';
 
-test('no release, pending work or client message has other fields under an old number', async () => {
+test('releases, work and client messages keep their fields under an old number', async () => {
   const storedIn = (commit: string) => readArchive<string>(fixtureFile(commit, 'fields'));
   expect(findUnnumberedChanges(await fieldSamples(), storedIn)).toEqual([]);
 });
