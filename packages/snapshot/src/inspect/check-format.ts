@@ -1,13 +1,12 @@
-/** Refuses snapshots in a format that this RSL version does not read, without opening their store. */
+/** Refuses snapshots whose format this RSL version does not read, without opening their store. */
 import path from 'node:path';
 import { isRslError } from '@rsl/core';
 import { ImageReader } from '@rsl/core/internal';
 import { checkLayoutIsKnown } from '../image-layout.ts';
-import { openSnapshotFile } from '../offline/open-snapshot-file.ts';
+import { readChunk } from '../store/chunks.ts';
 import { isCommittedFileName } from '../store/file-names.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
-import { readHeader } from '../store/read-metadata.ts';
-import { streamContent } from '../stream-content.ts';
+import { isReadable, readHeader, readMetadata } from '../store/read-metadata.ts';
 
 /**
  * Rejects with RSL_INCOMPATIBLE if a snapshot in `directory` has a newer format, or if the newest
@@ -26,14 +25,22 @@ function throwIfIncompatible(error: unknown): void {
   if (isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
 }
 
-async function checkImageHeader(file: string): Promise<void> {
-  const { reader } = await openSnapshotFile(file);
-  const image = new ImageReader(streamContent(reader));
+async function checkImageHeader(filePath: string): Promise<void> {
+  const file = await nodeFileSystem.open(filePath, 'read');
+  async function* readChunks(): AsyncGenerator<Uint8Array> {
+    const info = await readMetadata(file, filePath);
+    if (!isReadable(info)) return;
+    const { meta, offsets } = info;
+    for (let number = 0; number * offsets.chunkBytes < meta.bytes; number += 1) {
+      const content = await readChunk(file, offsets, { number, totalBytes: meta.bytes });
+      if (content === undefined) return;
+      yield content;
+    }
+  }
   try {
-    await image.readHeader();
+    await new ImageReader(readChunks()).readHeader();
   } finally {
-    await image.close();
-    await reader.close();
+    await file.close();
   }
 }
 
