@@ -13,4 +13,6 @@ export const checkSupport = {
   builtInPrototypes,
   /** Is listed before any copy can have added a polyfill. */
   builtInNames: new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one))),
+  /** The library can add the writes of a store to the checksums; see `LoadedRelease.hashesSql`. */
+  hashesSql: true,
 };

@@ -13,6 +13,8 @@ export interface LoadedRelease {
   readonly kind: CodeKind;
   /** True if commit 0fd7b2993 of RSL has stored the copy. Its slots keep the rules of that time. */
   readonly isEarly?: boolean;
+  /** True if the writes of a store enter the checksums of this release's slots. */
+  readonly hashesSql?: boolean;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

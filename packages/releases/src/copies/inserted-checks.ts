@@ -7,6 +7,9 @@ import type { checkSupport } from '@rsl/machine/internal';
 
 type Support = typeof checkSupport;
 
+/** Naming it here gives a copy a new ID, and makes a library that lacks it refuse the copy. */
+export const hashesSql = (support: Support): boolean => support.hashesSql;
+
 /** A caller can pass `['__proto__']` for a string. */
 const toKey = (key: unknown): unknown =>
   typeof key === 'object' && key !== null ? String(key as unknown) : key;

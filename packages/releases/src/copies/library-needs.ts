@@ -47,6 +47,9 @@ function keysOf(getExports: () => unknown): string[] {
 export const listNeeds = (copy: Texts, imports: Imports): string[] =>
   [...listOffered(imports)].flatMap(([name, mayUse]) => (mayUse(copy) ? name : []));
 
+/** Reads the checks, because they are part of the release's ID. */
+export const hashesSqlIn = ({ checks }: Texts): boolean => hasWord(checks, 'hashesSql');
+
 export function findUnmetNeeds(needs: Copy['needs'], imports: Imports): string[] {
   const offered = listOffered(imports);
   return needs.filter((name) => !offered.has(name));

@@ -30,6 +30,7 @@ import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
 import type { createChecks } from './inserted-checks.ts';
+import { hashesSqlIn } from './library-needs.ts';
 import { findOwnContext } from './own-context.ts';
 import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
@@ -63,9 +64,10 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     const place = own && placeOf(own, options.file);
     error.locate({ place, packages: packagesOf(callers), mentionsExternal: true });
   };
+  const hashesSql = hashesSqlIn(copy);
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', isEarly: isEarlyCopy(copy), definition, mapStack, reload };
+    return { kind: 'copy', isEarly: isEarlyCopy(copy), hashesSql, definition, mapStack, reload };
   };
   return reload();
 }
