@@ -109,7 +109,7 @@ export interface Application {
   /** Returns the records of the slots executed since the last call. */
   takeOutcomes(): readonly OutcomesRecord[];
   /** See `Releases.describeSlotsAfter`. Absent if the engine has a thread of its own. */
-  describeSlotsAfter?(slot: Slot): string | undefined;
+  describeSlotsAfter?(slot: Slot, through: Slot): string | undefined;
   /** Fails all calls while this replica lacks release `id`. Pass undefined to accept them again. */
   onReleaseMissing(id: string | undefined): void;
   sendToService(effect: ServiceEffect): void;

@@ -79,6 +79,7 @@ export type {
   ProtocolWrapper,
   WrapperContext,
   DivergenceRequest,
+  Repair,
   LogUsage,
   WrapperCodec,
   SnapshotAlarm,

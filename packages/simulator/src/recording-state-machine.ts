@@ -102,7 +102,7 @@ export const wrapReleases = (releases: Releases, overrides: Partial<Releases>): 
   activate: (id) => releases.activate(id),
   switchTo: (id, context) => releases.switchTo(id, context),
   recheck: (command) => releases.recheck(command),
-  describeSlotsAfter: (slot) => releases.describeSlotsAfter(slot),
+  describeSlotsAfter: (slot, through) => releases.describeSlotsAfter(slot, through),
   ...overrides,
   get slotChecksum() {
     return releases.slotChecksum;

@@ -110,7 +110,7 @@ export type SnapshotRequest =
    * No peer has served a snapshot that covers `neededSlot` in time. Response: `wait-cancelled` if
    * the replica can do without one, and otherwise none.
    */
-  | { readonly kind: 'no-source'; readonly neededSlot: Slot }
+  | { readonly kind: 'no-source'; readonly neededSlot: Slot; readonly arePeersInDoubt?: true }
   /** Ends the fetch that `fetch-requested` began. No response. */
   | { readonly kind: 'fetch-ended'; readonly outcome: FetchOutcome }
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */

@@ -18,13 +18,13 @@ import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
   CommandExceptionError,
   commandUnreadableError,
-  DivergedError,
   OverloadedError,
   RslError,
 } from '../errors/errors.ts';
 import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
 import { logFullError } from '../errors/log-full.ts';
 import { missingReleaseError } from '../errors/missing-release.ts';
+import { recordedDivergenceError } from '../errors/recorded-divergence.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -556,8 +556,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     this.#barriers.rejectAll(error);
   }
 
-  describeSlotsAfter(slot: Slot): string | undefined {
-    return this.#options.stateMachine.releases?.describeSlotsAfter(slot);
+  describeSlotsAfter(slot: Slot, through: Slot): string | undefined {
+    return this.#options.stateMachine.releases?.describeSlotsAfter(slot, through);
   }
 
   get hasOutcomes(): boolean {
@@ -658,19 +658,6 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   // restart of all members could make them agree on results that no caller has received.
   if (recordedDivergence?.isOutvoted === true) journal.discard();
   return journal;
-}
-
-function recordedDivergenceError({
-  suspectAfter,
-  subject,
-  slot,
-}: RecordedDivergence): DivergedError {
-  const remedy =
-    'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
-    'continues while a quorum is serving, stop the replica, move aside any state that its state ' +
-    `machine keeps on disk and the snapshots that it saved after slot ${suspectAfter}, and start ` +
-    'it again';
-  return new DivergedError({ slot, subject, verdict: 'unknown', others: [] }, remedy);
 }
 
 /** `mayExecute` is true for a command that has been sent to a leader. */

@@ -9,7 +9,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { SnapshotsService } from '../ports/optional-parts.ts';
+import type { Repair, SnapshotsService } from '../ports/optional-parts.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 import { incompleteResetHistory, type StoredState } from './stored-state.ts';
 
@@ -28,6 +28,7 @@ export interface StartupLog extends Pick<RestoredState, 'decidedThrough' | 'firs
   /** The newest configuration in the log, or undefined if the replica never joined a group. */
   readonly membership: Membership | undefined;
   readonly logger: Logger;
+  readonly repair?: Repair | undefined;
   /** Resolves with the checksum of the slot's newest value, or undefined if the log has none. */
   checksumAt(slot: Slot): Promise<number | undefined>;
 }
@@ -43,7 +44,7 @@ export async function restoreState(
   runner: StateMachineRunner,
   snapshots?: Pick<SnapshotSource, 'startAndLoadSnapshot'>,
 ): Promise<void> {
-  const { firstSlot, decidedThrough, logger, membership } = log;
+  const { firstSlot, decidedThrough, logger, membership, repair } = log;
   const { stored } = runner;
   const { position } = stored;
   const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
@@ -53,6 +54,8 @@ export async function restoreState(
   const mayBeLastCopy = wasUntrusted && position.history !== incompleteResetHistory;
   if (mayBeLastCopy && membership?.members.length === 1)
     stored.lastLostSlot = await findLastMissingSlot(log, position.slot);
+  // A restart does not execute a committed slot again, so the stored state would stay wrong.
+  if (repair !== undefined && stored.status === 'trusted') stored.status = 'untrusted';
   const willFetch = (await snapshots?.startAndLoadSnapshot(firstSlot)) === 'awaiting-snapshot';
   // A snapshot must include every truncated slot, even if the state machine persists its own state,
   // because only the snapshot has the library's state, such as the client sessions.
@@ -61,12 +64,16 @@ export async function restoreState(
     if (!willFetch) throw missingSnapshotsError(runner.executedThrough + 1, firstSlot);
   } else if (stored.status === 'untrusted') {
     if (!willFetch) return acceptWithoutSnapshots(stored, log, checksum);
-    if (membership !== undefined && !mayPeersReplaceState(membership, log.store))
+    if (
+      repair === undefined &&
+      membership !== undefined &&
+      !mayPeersReplaceState(membership, log.store)
+    )
       throw stored.error('cannot be matched with the log, and there is no snapshot to replace it');
   }
   const replacesWholeLog = willFetch && runner.executedThrough === 0;
   if (hasGap || stored.status === 'untrusted' || replacesWholeLog)
-    runner.awaitSnapshot(decidedThrough);
+    runner.awaitSnapshot(decidedThrough, { overrulesOutcomes: repair === 'replace-if-agreed' });
   if (!wasUntrusted) return;
   const reason = position.history === undefined ? 'has no history' : 'does not match the log';
   logger.warn({ ...position }, `the stored state ${reason}; rebuilding it from a snapshot`);

@@ -105,6 +105,8 @@ export class StateMachineRunner {
   readonly journal: OutcomeJournal;
   #isVerifyingReplay: boolean;
   #isAwaitingSnapshot = false;
+  /** True if the awaited snapshot supersedes the outcomes that this replica has recorded. */
+  #overrulesOutcomes = false;
   /**
    * Slots up to this one were decided before the restart, so executing them counts as log replay.
    */
@@ -192,8 +194,9 @@ export class StateMachineRunner {
    * Suspends execution until a snapshot is installed, usually because the log no longer holds the
    * next slot. When execution resumes, the slots up to `replayThrough` are treated as log replay.
    */
-  awaitSnapshot(replayThrough: Slot): void {
+  awaitSnapshot(replayThrough: Slot, { overrulesOutcomes = false } = {}): void {
     this.#isAwaitingSnapshot = true;
+    this.#overrulesOutcomes = overrulesOutcomes;
     this.#replayThrough = replayThrough;
   }
 
@@ -238,6 +241,7 @@ export class StateMachineRunner {
     const { timeMs, highestBatchBallot, sessions, settings, checksums } = state;
     requires(() => slot > this.executedThrough, 'executed-4: snapshots only move forward (P7)');
     const before = old(() => ({ ms: this.sessions.leaderTimeMs, ballot: this.highestBatchBallot }));
+    if (this.#isAwaitingSnapshot && this.#overrulesOutcomes) this.journal.discard();
     this.#isAwaitingSnapshot = false;
     this.executedThrough = slot;
     this.timeMs = timeMs;

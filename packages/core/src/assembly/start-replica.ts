@@ -7,6 +7,7 @@ import type { Replica } from '../api/api.ts';
 import type { ReplicaOptions } from '../api/replica-options.ts';
 import { type InProcessThread, startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
+import { chooseRepair } from '../engine/divergence/repair.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { LocalApplication } from '../application/local-application.ts';
@@ -158,9 +159,13 @@ async function assemble<C, R>(
     const starting = host.connect(applicationOptions, instrumentation);
     const application = (opened.application = starting.application);
     const { engine, progress } = application;
-    await restoreState({ ...host.log, logger, checksumAt: host.checksumAt }, progress, {
+    const chosen = snapshots && chooseRepair(host.log, context.self, resolved.installed.jsRuntime);
+    // The operator may overrule a recorded outcome without a quorum.
+    const isOverruled = chosen === 'replace-if-agreed' && acceptMismatchAt !== undefined;
+    const repair = isOverruled ? 'rebuild' : chosen;
+    await restoreState({ ...host.log, logger, repair, checksumAt: host.checksumAt }, progress, {
       startAndLoadSnapshot: async (firstSlot) =>
-        snapshots?.start(snapshotsContextOf(starting, membership), firstSlot),
+        snapshots?.start({ ...snapshotsContextOf(starting, membership), repair }, firstSlot),
     });
     configChange?.start({
       state: application.state,

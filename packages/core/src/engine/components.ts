@@ -17,6 +17,7 @@ import { DivergenceDetector } from './divergence/divergence-detector.ts';
 import { DivergenceMonitor } from './divergence/divergence-monitor.ts';
 import { DivergenceRecord } from './divergence/divergence-record.ts';
 import { ReadGate } from './divergence/read-gate.ts';
+import { RepairMonitor } from './divergence/repair.ts';
 import { createContext, type EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions, ProtocolServices } from './engine-options.ts';
 import { ExecutionLimit } from './execution/execution-limit.ts';
@@ -148,6 +149,7 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
     executionLimit,
     skipAgreement: new SkipAgreement({ ...deps, executionLimit, rollbackDetector }),
     divergence,
+    repair: new RepairMonitor({ ...deps, checksumDetector }),
     readGate: new ReadGate(context.application, poller, divergence),
     clocks: new ClockMonitor({ ...deps, divergence }),
     compatibility: new Compatibility(deps),
@@ -170,14 +172,15 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
 function protocolServicesOf(
   parts: EngineContext & ReturnType<typeof createMonitors>,
 ): ProtocolServices {
-  const { compatibility, health, links, logSpace, poller, releases, self } = parts;
+  const { compatibility, health, links, logSpace, poller, releases, repair, self } = parts;
   return {
     capabilitiesOf: (id) =>
       id === self || poller.hasStatusOf(id) ? compatibility.capabilitiesOf(id) : undefined,
     pollUnfitness: (id) => health.pollUnfitness(id),
     links: () => links,
     gate: releases,
-    firstUsableSnapshotSlot: () => releases.firstUsableSnapshotSlot,
+    firstUsableSnapshotSlot: () => repair.firstUsableSnapshotSlot(releases.firstUsableSnapshotSlot),
+    arePeersInDoubt: () => repair.arePeersInDoubt,
     logUsage: () => logSpace.usage,
   };
 }

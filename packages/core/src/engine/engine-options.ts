@@ -17,7 +17,12 @@ import type { SkipPlan } from './skips/skip-plan.ts';
 /** What the protocol and its wrappers read from the engine's components. */
 export type ProtocolServices = Pick<
   WrapperContext,
-  'capabilitiesOf' | 'firstUsableSnapshotSlot' | 'links' | 'logUsage' | 'pollUnfitness'
+  | 'arePeersInDoubt'
+  | 'capabilitiesOf'
+  | 'firstUsableSnapshotSlot'
+  | 'links'
+  | 'logUsage'
+  | 'pollUnfitness'
 > & { readonly gate: ExecutionGate };
 
 /** The current settings. Each configuration has a new protocol instance, which starts from them. */

@@ -244,6 +244,8 @@ export class StateMachineFailedError extends RslError {
 export interface DivergenceFinding {
   /** The first slot known to differ. The cause may be in an earlier slot. */
   readonly slot: number;
+  /** The last slot known to be equal. */
+  readonly suspectAfter?: number | undefined;
   /** What differs: the decided values, what the slots wrote and returned, or the whole state. */
   readonly subject: 'values' | 'outcomes' | 'state';
   /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
@@ -266,6 +268,8 @@ export class DivergedError extends RslError {
   override readonly name = 'DivergedError';
   /** The first slot known to differ. */
   readonly slot: number;
+  /** The last slot known to be equal, or 0. */
+  readonly suspectAfter: number;
   /** The IDs of the replicas that differ from this replica. */
   readonly others: readonly number[];
   /** What differs. */
@@ -275,7 +279,7 @@ export class DivergedError extends RslError {
 
   /** Pass `remedy`, advice for the operator, only for a divergence from before the last restart. */
   constructor(found: DivergenceFinding, remedy?: string) {
-    const { slot, subject, verdict, others, suspects, runtimeDifference } = found;
+    const { slot, subject, suspectAfter = 0, verdict, others, suspects, runtimeDifference } = found;
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
@@ -287,9 +291,12 @@ export class DivergedError extends RslError {
       outcomes: 'the writes, results or errors of commands differ',
       state: 'the saved states differ',
     }[subject];
-    const advice = 'see "Divergence" in docs/guide/operations.md';
-    const ran = suspects === undefined ? '' : `, after it ran ${suspects}`;
-    const finding = `${evidence} at or before slot ${slot}${ran}`;
+    const isRepairable = verdict === 'this-replica' && subject !== 'values';
+    const restart = isRepairable ? 'restart it, and it loads the snapshot of a peer; ' : '';
+    const advice = `${restart}see "Divergence" in docs/guide/operations.md`;
+    const isExact = suspectAfter === slot - 1 && subject !== 'state';
+    const place = `${isExact ? 'in' : 'at or before'} slot ${slot}`;
+    const finding = `${evidence} ${place}${describeSuspects(suspects)}`;
     const message =
       remedy === undefined
         ? `${problem}: ${finding}; ${advice}`
@@ -299,10 +306,29 @@ export class DivergedError extends RslError {
     const runtimes = mayBeRuntime ? `. ${runtimeDifference}. ${runtimeAdvice}` : '';
     super('RSL_DIVERGED', message + runtimes);
     this.slot = slot;
+    this.suspectAfter = suspectAfter;
     this.others = others;
     this.subject = subject;
     this.verdict = verdict;
   }
+}
+
+const describeSuspects = (suspects: string | undefined): string =>
+  suspects === undefined ? '' : `, after it ran ${suspects}`;
+
+/** Completes a `DivergedError` from the engine's own thread, which cannot ask what has run. */
+export function addSuspects(
+  error: RslError,
+  describeSlots: (after: number, through: number) => string | undefined,
+): RslError {
+  const { slot, suspectAfter } = error as Partial<DivergedError>;
+  if (error.code !== 'RSL_DIVERGED' || slot === undefined || suspectAfter === undefined)
+    return error;
+  const suspects = describeSuspects(describeSlots(suspectAfter, slot));
+  const insert = (text: string): string => text.replace(/ slot \d+(?=;)/, (one) => one + suspects);
+  if (error.stack !== undefined) error.stack = insert(error.stack);
+  error.message = insert(error.message);
+  return error;
 }
 
 /** A `Replica.executed` iterator fell more than `streamBytesMax` behind the state machine. */

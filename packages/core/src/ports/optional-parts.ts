@@ -69,8 +69,11 @@ export interface WrapperContext {
   /**
    * Returns the first slot whose snapshot has the group's current release. Returns undefined
    * while this replica lacks that release, because it could then use no snapshot from a peer.
+   * During a `Repair`, the snapshot must also cover the slots that may differ.
    */
   readonly firstUsableSnapshotSlot?: () => Slot | undefined;
+  /** True if a voter serves no snapshot because no quorum has confirmed its state. */
+  readonly arePeersInDoubt?: () => boolean;
   /**
    * Says why there is no recent evidence that a member or a joining replica could vote. Returns
    * undefined if there is. Lagging, and not being a voter yet, are no reasons. If evidence is
@@ -126,6 +129,16 @@ export interface SnapshotAlarm {
   readonly message: string;
 }
 
+/**
+ * What a replica does with its state if it starts with a recorded divergence:
+ * - `replace`: it was outvoted. It discards its snapshots, and loads a peer's.
+ * - `replace-if-agreed`: there was no verdict, and another runtime has recorded the differing slot.
+ *   It leaves its data unused, until a quorum of others agrees and one of them sends a snapshot.
+ * - `rebuild`: there was no verdict, and the differing slot has no record. It executes that slot
+ *   again, even if its state is on disk.
+ */
+export type Repair = 'replace' | 'replace-if-agreed' | 'rebuild';
+
 /** The replica, as the snapshots service sees it. Use it on the state machine's thread. */
 export interface SnapshotsServiceContext {
   /** The replicated state, which the service can save and load. */
@@ -136,6 +149,7 @@ export interface SnapshotsServiceContext {
   readonly initialState: InitialState | undefined;
   /** The latest configuration in the log at startup; undefined if it had no group. */
   readonly membership?: Membership | undefined;
+  readonly repair?: Repair | undefined;
   /** Replaces the service's alarms in the replica's status. Logging them is up to the service. */
   setAlarms(alarms: readonly SnapshotAlarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */

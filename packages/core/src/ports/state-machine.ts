@@ -442,6 +442,9 @@ export interface Releases {
    * not depend on restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
-  /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
-  describeSlotsAfter(slot: Slot): string;
+  /**
+   * Names what has run after `slot`, for an error message: `the command add, migration 2`. May omit
+   * what has run only after `through`.
+   */
+  describeSlotsAfter(slot: Slot, through?: Slot): string;
 }

@@ -18,7 +18,7 @@ import type {
   ServiceInput,
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { RslError } from '../errors/errors.ts';
+import { addSuspects, RslError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
@@ -28,7 +28,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
-import { deserializeError } from './serialized-error.ts';
+import { deserializeError, type SerializedError } from './serialized-error.ts';
 import { decodeSlotRecord } from './ring-records.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
 import { RingReader, RingWriter } from './ring.ts';
@@ -205,7 +205,7 @@ export class EngineProxy implements Engine {
    */
   #stopIfFailed(update: StatusUpdate | undefined): void {
     if (this.#stopped !== undefined || update?.failure === undefined) return;
-    this.stopWith(asRslError(deserializeError(update.failure)));
+    this.stopWith(this.#errorOf(update.failure));
   }
 
   // ---- messages from the engine thread
@@ -234,7 +234,7 @@ export class EngineProxy implements Engine {
       case 'call-rejected':
         return this.#takeCall(message.callId)?.reject(deserializeError(message.error));
       case 'stopped':
-        return this.stopWith(message.error && asRslError(deserializeError(message.error)));
+        return this.stopWith(message.error && this.#errorOf(message.error));
       case 'running':
         return this.#sharedStatus.setInitialStatus(message.update);
       // `WorkerHandle` handles these kinds.
@@ -372,7 +372,7 @@ export class EngineProxy implements Engine {
       case 'leadership-ended':
         return application.leadership.end();
       case 'divergence':
-        return application.setDivergence(event.error && asRslError(deserializeError(event.error)));
+        return application.setDivergence(event.error && this.#errorOf(event.error));
       case 'heap':
         return application.onHeapNews(event.member, event.news);
       case 'release-missing':
@@ -392,6 +392,11 @@ export class EngineProxy implements Engine {
       default:
         return unreachable(event);
     }
+  }
+
+  #errorOf(serialized: SerializedError): RslError {
+    const error = asRslError(deserializeError(serialized));
+    return addSuspects(error, (...slots) => this.#options.application.describeSlotsAfter(...slots));
   }
 
   #takeCall(callId: number): PendingCall | undefined {

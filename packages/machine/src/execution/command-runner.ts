@@ -274,6 +274,7 @@ export class CommandRunner {
     }
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
+      if (handler.lastSlot !== batch.slot) this.#releases.history.add(handler.name, batch.slot);
       handler.lastSlot = batch.slot;
       this.#active.copies.watchdog?.onHandler(handler.name, /* isTimed */ true);
     }
@@ -290,7 +291,8 @@ export class CommandRunner {
     this.#work.earlyBlocks?.throwIfBlocked('timer-overrun', call, slot);
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
-    this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);
+    if (this.#endedSessionCount === 0)
+      this.#releases.history.add('(the hook sessionEnded)', slot.slot);
     this.#lastHandler = undefined;
     this.#active.copies.watchdog?.onHandler(sessionHook, /* isTimed */ true);
     // Commands use the streams from 0 on, and migrations the even negative ones.

@@ -14,6 +14,7 @@ import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { findLimitError, throwIfLimit, withLimitsOf } from '../guards/runtime-limits.ts';
 import { createInitialState } from '../execution/initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
+import { HandlerHistory } from './handler-history.ts';
 import {
   addNewFields,
   describeFailure,
@@ -44,7 +45,6 @@ export interface MachineParts {
 
 /** The version of a state in memory that no release has created yet. */
 export const noState = 0;
-const shownSuspectsMax = 12;
 
 const unkeptModuleProblem =
   "the log is durable, but nothing keeps the code of the machine's module, so no member would " +
@@ -62,8 +62,7 @@ export class MachineReleases implements Releases {
   readonly #storage: StateStorage;
   readonly own: ReleaseId;
   readonly available: readonly ReleaseId[];
-  /** The last slot in which `sessionEnded` and a switch ran. */
-  readonly lastSlots = new Map<string, Slot>();
+  readonly history = new HandlerHistory();
   /** The version to which the state has been migrated. */
   stateVersion = noState;
   slotChecksum = 0;
@@ -115,7 +114,7 @@ export class MachineReleases implements Releases {
     work.setMemoryLimit(slot.memoryBytesMax);
     const release = active.load(id);
     const { definition } = release;
-    this.lastSlots.set(`the switch to release ${id}`, slot.slot);
+    this.history.add(`(the switch to release ${id})`, slot.slot);
     let unusedFields: readonly string[] = [];
     if (this.stateVersion === noState && typeof definition.state === 'function') {
       const initial = createInitialState(definition.state);
@@ -212,15 +211,7 @@ export class MachineReleases implements Releases {
     return this.#parts.codec.recheck(command);
   }
 
-  describeSlotsAfter(slot: Slot): string {
-    const { commands } = this.#parts.active;
-    const ran = commands.names.map((n) => [`the command ${n}`, commands.get(n).lastSlot] as const);
-    const suspects = [...ran, ...this.lastSlots]
-      .filter(([, last]) => last > slot)
-      .sort(([, a], [, b]) => b - a)
-      .map(([name]) => name);
-    const others = suspects.splice(shownSuspectsMax);
-    if (others.length > 0) suspects.push(`${others.length} others`);
-    return suspects.join(', ') || 'no command or hook';
+  describeSlotsAfter(slot: Slot, through: Slot = Infinity): string {
+    return this.history.describe(slot, through);
   }
 }

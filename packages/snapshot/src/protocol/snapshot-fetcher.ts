@@ -40,6 +40,7 @@ export interface SnapshotFetcherContext {
   readonly knownThrough: () => Slot | undefined;
   /** Durable local snapshots, newest first. */
   readonly localSnapshots: () => readonly SnapshotMeta[];
+  readonly arePeersInDoubt?: (() => boolean) | undefined;
 }
 
 type State =
@@ -250,7 +251,8 @@ export class SnapshotFetcher {
     if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.noSourceMs)
       return;
     this.#noSourceSinceMs = nowMs;
-    out.sendToApplication({ kind: 'no-source', neededSlot: goal.neededSlot });
+    const doubt = this.#context.arePeersInDoubt?.() === true && { arePeersInDoubt: true as const };
+    out.sendToApplication({ kind: 'no-source', neededSlot: goal.neededSlot, ...doubt });
   }
 
   /**

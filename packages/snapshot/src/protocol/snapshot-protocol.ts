@@ -65,6 +65,7 @@ export class SnapshotProtocol implements Protocol {
       dispatchedThrough: () => this.#inner.view.dispatchedThrough,
       knownThrough: () => this.#inner.view.leader && (this.#inner.view.knownThrough ?? 0),
       localSnapshots: () => this.#server.snapshots,
+      arePeersInDoubt: context.arePeersInDoubt,
     });
     this.#initialCatchUp = new InitialCatchUp({
       self: context.self,

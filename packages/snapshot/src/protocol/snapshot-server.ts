@@ -49,8 +49,8 @@ export class SnapshotServer {
   /** The IDs of reads in progress that the peer does not need any more. Results are discarded. */
   readonly #cancelled = new Set<number>();
   #lastRequestId = 0;
-  /** When this server last asked the local replica to save a snapshot. */
-  #saveRequestedAtMs = -Infinity;
+  /** The last save that this server has asked the local replica for. */
+  #requestedSave = { neededSlot: 0, atMs: -Infinity };
 
   /** `chunkBytesMax` bounds the chunks that this replica sends, whatever size a peer requests. */
   constructor(options: Options, chunkBytesMax = wireChunkBytesMax) {
@@ -100,10 +100,11 @@ export class SnapshotServer {
     const { executedThrough, isLeader } = local;
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
-    if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
-    const saveIntervalMsMin = this.#options.noSourceMs;
-    if (nowMs - this.#saveRequestedAtMs < saveIntervalMsMin) return;
-    this.#saveRequestedAtMs = nowMs;
+    const newestSlot = this.#offeredSnapshots[0]?.slot ?? -1;
+    if (newestSlot >= neededSlot) return;
+    const last = this.#requestedSave;
+    if (newestSlot < last.neededSlot && nowMs - last.atMs < this.#options.noSourceMs) return;
+    this.#requestedSave = { neededSlot, atMs: nowMs };
     out.sendToApplication({ kind: 'save-needed', neededSlot });
   }
 

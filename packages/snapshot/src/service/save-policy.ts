@@ -198,6 +198,10 @@ export class SavePolicy {
     this.#isNeededByPeer = true;
   }
 
+  get isNeededByPeer(): boolean {
+    return this.#isNeededByPeer;
+  }
+
   /** Forces a save because the log is filling up. Ignores `followersOnly` and the intervals. */
   markSpaceNeeded(): void {
     this.#isSpaceNeeded = true;

@@ -70,9 +70,7 @@ export class SnapshotLoader {
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger, state } = this.#context;
     let lastError: Error | undefined;
-    const candidates = [...checkSameGroup(await catalog.refresh(), log)];
-    // Also check the snapshots that will not be loaded, or a later save would delete them.
-    candidates.forEach(checkLayoutIsKnown);
+    const candidates = await this.listChecked(log);
     if (state.storedState !== undefined && catalog.emptyState !== undefined) {
       // Also reset a state machine that reports slot 0. A crash may have interrupted its first
       // slot, or an earlier reset.
@@ -104,6 +102,13 @@ export class SnapshotLoader {
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     if (state.storedState === 'empty') await this.#saveEmptyState();
     return { kind: 'none' };
+  }
+
+  /** Also checks the snapshots that will not be loaded, or a later save would delete them. */
+  async listChecked(log: LogIdentity): Promise<SnapshotMeta[]> {
+    const metas = [...checkSameGroup(await this.#context.catalog.refresh(), log)];
+    metas.forEach(checkLayoutIsKnown);
+    return metas;
   }
 
   /** A database that is left from the old group may be the last copy of its latest commands. */

@@ -255,7 +255,8 @@ export class SnapshotSaver {
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, startupMembership, policy, state } = this.#context;
     const { membership, stopSlot } = appliedMembership;
-    const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded && !policy.isReplayTooLong;
+    const isPressing = policy.isSpaceNeeded || policy.isReplayTooLong || policy.isNeededByPeer;
+    const canWait = this.#waiters.length === 0 && !isPressing;
     if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
     return startupMembership && membershipAppliesToSave(startupMembership, position)

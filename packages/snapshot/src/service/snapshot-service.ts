@@ -25,7 +25,7 @@ import { SnapshotAlarms } from './snapshot-alarms.ts';
 import { AppliedMembership } from './applied-membership.ts';
 import { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { SaveOptions } from './save-options.ts';
-import { isCorrupt, isFatal, SnapshotLoader } from './snapshot-loader.ts';
+import { isCorrupt, isFatal, type LoadResult, SnapshotLoader } from './snapshot-loader.ts';
 import { ProgressReporter, type SnapshotOperation } from './progress.ts';
 import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
@@ -91,6 +91,8 @@ export class SnapshotService implements SnapshotsService {
   #isAwaitingSnapshot = false;
   /** True if the replica waits for a snapshot although it could replay its log from slot 1. */
   #isWaitOptional = false;
+  /** True while the stored snapshots may be wrong, but no quorum has said so yet. */
+  #hidesSnapshots = false;
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
@@ -110,10 +112,10 @@ export class SnapshotService implements SnapshotsService {
     firstSlot: Slot,
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
-    const { alarms, catalog, loader, space } = this.#components;
+    const { alarms, catalog, space } = this.#components;
     const { clock } = this.#context;
     const startMs = clock.nowMs();
-    const result = await loader.loadNewest(firstSlot, replica);
+    const result = await this.#loadUnlessDiverged(firstSlot);
     if (result.kind === 'loaded') {
       // Until the first save, the load is the only measure of what this state costs to save.
       this.#policy.onSnapshotDuration(clock.nowMs() - startMs);
@@ -125,7 +127,8 @@ export class SnapshotService implements SnapshotsService {
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
     alarms.onSnapshots(catalog.snapshots);
-    const { recoverySlot, snapshots } = catalog;
+    const { recoverySlot } = catalog;
+    const snapshots = this.#hidesSnapshots ? [] : catalog.snapshots;
     this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot, partialCopy });
     space.onSnapshots();
     if (result.kind !== 'awaiting-snapshot' && !this.#isWaitOptional) return;
@@ -133,15 +136,38 @@ export class SnapshotService implements SnapshotsService {
     return 'awaiting-snapshot';
   }
 
+  async #loadUnlessDiverged(firstSlot: Slot): Promise<LoadResult> {
+    const { loader, replica } = this.#startedComponents();
+    if (replica.repair === 'replace' || replica.repair === 'replace-if-agreed')
+      await loader.listChecked(replica);
+    // The process may have ended between the verdict and the quarantine.
+    if (replica.repair === 'replace') await this.#quarantineDiverged();
+    if (replica.repair !== 'replace-if-agreed') return loader.loadNewest(firstSlot, replica);
+    this.#hidesSnapshots = true;
+    const message =
+      'the replica had diverged on another runtime; waiting until a quorum of other members ' +
+      'agrees, and sends a snapshot. If one is lost for good, see "Recovering when no quorum ' +
+      'agrees" in docs/guide/operations.md';
+    this.#context.logger.warn({}, message);
+    return { kind: 'awaiting-snapshot' };
+  }
+
+  async #quarantineDiverged(): Promise<void> {
+    const { catalog, divergence } = this.#startedComponents();
+    if (divergence.error !== undefined) await catalog.quarantineAll(divergence.error);
+    this.#hidesSnapshots = false;
+  }
+
   /**
-   * True if the replica has diverged and quarantined its snapshots. The code may have changed since
-   * those snapshots, so a replay of the slots that they covered could diverge again.
+   * True if the replica was outvoted, or has quarantined its snapshots after a divergence. A replay
+   * could then diverge again, because the cause may remain, or the code may have changed.
    */
   async #prefersPeerSnapshot(replica: SnapshotsServiceContext): Promise<boolean> {
     const { logger, self } = this.#context;
     const hasPeers = replica.membership?.members.some(({ id }) => id !== self) === true;
     if (!hasPeers || replica.divergence() === undefined) return false;
-    if ((await this.#store.findQuarantined?.()) === undefined) return false;
+    const isOutvoted = replica.repair === 'replace';
+    if (!isOutvoted && (await this.#store.findQuarantined?.()) === undefined) return false;
     logger.warn({}, 'the replica had diverged; waiting for a snapshot from a peer');
     return true;
   }
@@ -150,9 +176,10 @@ export class SnapshotService implements SnapshotsService {
    * Ends an optional wait for a snapshot. Peers serve none while their own state is in doubt, and
    * they may need this replica's checksums to find out which of them is correct.
    */
-  #replayLogIfPossible(): void {
-    const { state } = this.#startedComponents().replica;
+  #replayLogIfPossible(arePeersInDoubt: boolean): void {
+    const { repair, state } = this.#startedComponents().replica;
     if (!this.#isWaitOptional || state.executedThrough > 0) return;
+    if (repair === 'replace' && !arePeersInDoubt) return;
     this.#context.logger.warn({}, 'no usable snapshot; replaying the whole log');
     this.#isAwaitingSnapshot = false;
     state.cancelSnapshotWait();
@@ -298,7 +325,7 @@ export class SnapshotService implements SnapshotsService {
     const catalog = new SnapshotCatalog(this.#store, retention, logger, reporter, (snapshots) => {
       // During startup, the snapshots are not verified yet. Do not report them, because the engine
       // would then truncate the log.
-      if (!this.#isStartupLoadDone) return;
+      if (!this.#isStartupLoadDone || this.#hidesSnapshots) return;
       this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot: catalog.recoverySlot });
       alarms.onSnapshots(snapshots);
       this.#startedComponents().space.onSnapshots();
@@ -409,7 +436,7 @@ export class SnapshotService implements SnapshotsService {
         const message = 'no peer is serving the needed snapshot; check the other replicas';
         this.#context.logger.warn({ neededSlot }, message);
         reporter.report({ kind: 'no-source', neededSlot });
-        return this.#replayLogIfPossible();
+        return this.#replayLogIfPossible(request.arePeersInDoubt === true);
       }
     }
   }
@@ -445,6 +472,7 @@ export class SnapshotService implements SnapshotsService {
       case 'release':
         return readers.release(request.digest);
       case 'copy':
+        if (this.#hidesSnapshots) await this.#quarantineDiverged();
         return this.#sendToEngine(await copyWriter.begin(request.meta, request.requestId));
       case 'write':
         return this.#sendToEngine(await copyWriter.write(request.bytes));

@@ -168,7 +168,7 @@ export class DivergenceMonitor implements Component {
     }
     if (record.has(source) || nowMs - (this.#waitingSinceMs.get(source) ?? 0) < waitMs) return;
     record.set(source, divergence);
-    application.setDivergence(this.#errorOf(divergence));
+    application.setDivergence(this.#ownErrorOf(divergence));
   }
 
   /** The record holds every reason to refuse calls. */
@@ -193,12 +193,17 @@ export class DivergenceMonitor implements Component {
    * durable first, because the application may exit as soon as the replica stops.
    */
   #stop(divergence: Divergence): void {
-    const suspects = this.#deps.application.describeSlotsAfter?.(divergence.suspectAfter);
-    const error = this.#errorOf({ ...divergence, suspects });
+    const error = this.#ownErrorOf(divergence);
     this.#deps.application.setDivergence(error);
     this.#deps.record.set('verdict', { ...divergence, isOutvoted: true }, () => {
       throw error;
     });
+  }
+
+  #ownErrorOf(divergence: Divergence): DivergedError {
+    const { slot, suspectAfter } = divergence;
+    const suspects = this.#deps.application.describeSlotsAfter?.(suspectAfter, slot);
+    return this.#errorOf({ ...divergence, suspects });
   }
 
   #errorOf(finding: DivergenceFinding): DivergedError {

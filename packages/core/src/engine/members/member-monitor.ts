@@ -6,6 +6,7 @@ import type { StatusReply } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Component } from '../component.ts';
 import type { DivergenceMonitor } from '../divergence/divergence-monitor.ts';
+import type { RepairMonitor } from '../divergence/repair.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { SkipAgreement } from '../skips/skip-agreement.ts';
 import type { LogSpace } from '../space/log-space.ts';
@@ -20,6 +21,7 @@ interface MemberMonitorDeps extends EngineContext {
   readonly clocks: ClockMonitor;
   readonly compatibility: Compatibility;
   readonly divergence: DivergenceMonitor;
+  readonly repair: RepairMonitor;
   readonly logSpace: LogSpace;
   readonly releases: ReleaseMonitor;
   readonly skipAgreement: Pick<SkipAgreement, 'onReply'>;
@@ -62,5 +64,6 @@ export class MemberMonitor implements Component {
     if (!compatibility.tryAccept(reply)) return;
     releases.onMemberReply(reply);
     divergence.onMemberReply(from, reply);
+    this.#deps.repair.onMemberReply(from, reply);
   }
 }

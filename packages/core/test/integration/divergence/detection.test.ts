@@ -62,7 +62,7 @@ describe.each<[string, Load]>([
     cluster.replica(3).on('stopped', (event) => void (error = event.error as DivergedError));
     await runLoad(cluster, load, () => error !== undefined);
     expect(error?.message).toMatch(
-      new RegExp(`commands differ at or before slot ${error?.slot}[,;]`),
+      new RegExp(`commands differ (in|at or before) slot ${error?.slot}[,;]`),
     );
     expect(error?.slot).toBeLessThanOrEqual(cluster.replica(3).executedThrough);
     await pass(2_000);
@@ -94,7 +94,7 @@ test('names the exact slot under light load', async () => {
   const slot = at(cluster, 1).executedThrough;
   await at(cluster, 1).propose(fine);
   await reach(cluster, 'serving', 'serving', diverged);
-  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot}, after it ran `);
+  expect(cluster.replica(3).status().reason?.message).toMatch(`in slot ${slot}, after it ran `);
 });
 
 test('compares the last slot before quiescing', async () => {
