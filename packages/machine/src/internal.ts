@@ -39,4 +39,5 @@ export {
   type MachineWatchdog,
   type ReleaseCopies,
   versionOf,
+  withUncopied,
 } from './releases/release-copies.ts';

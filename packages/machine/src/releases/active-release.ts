@@ -65,8 +65,8 @@ export class ActiveRelease {
       return (
         `copy releases/${id}.json from another member's data directory, or start this one once ` +
         'with both the code and the version of RSL that made that release, or replace the member ' +
-        'if a majority of the voters serves without it. If that release has no `module`, start ' +
-        `with it, ${restore}`
+        'if a majority of the voters serves without it. If that release ran without `module` or ' +
+        `\`keepReleases\`, start with its code, ${restore}`
       );
     if (this.own.definition.module === undefined)
       return (

@@ -71,8 +71,9 @@ export class MachineReleases implements Releases {
   constructor(parts: MachineParts, storage: StateStorage) {
     this.#storage = storage;
     this.#parts = parts;
-    this.own = parts.active.copies.own;
-    this.available = parts.active.copies.ids;
+    const { ids, own, uncopied } = parts.active.copies;
+    this.own = own;
+    this.available = uncopied === undefined ? ids : [...ids, uncopied];
   }
 
   checkDurableLog(logger: Logger): void {

@@ -24,8 +24,10 @@ export interface LoadedRelease {
 export interface ReleaseCopies {
   /** The release that the node was started with. */
   readonly own: ReleaseId;
-  /** The releases that `load` can return, including `own`. */
+  /** The releases that `load` can return, including `own`, but not `uncopied`. */
   readonly ids: readonly ReleaseId[];
+  /** The ID that the own code has where it runs without a copy. */
+  readonly uncopied?: ReleaseId;
   /** Returns undefined without such a copy. Throws RSL_INCOMPATIBLE if the copy cannot load. */
   load(id: ReleaseId): LoadedRelease | undefined;
   /** Is called with the error of a call that has reached its time limit. */
@@ -54,6 +56,12 @@ export function withoutCopies(definition: AnyDefinition): ReleaseCopies {
   const release: LoadedRelease = { definition, kind: 'imported' };
   const load = (id: ReleaseId) => (id === own ? release : undefined);
   return { own, ids: [own], load, async store() {}, storesNothing: true };
+}
+
+/** Also offers `definition` as it runs without a copy, so that data that it wrote that way opens. */
+export function withUncopied(copies: ReleaseCopies, definition: AnyDefinition): ReleaseCopies {
+  const plain = withoutCopies(definition);
+  return { ...copies, uncopied: plain.own, load: (id) => copies.load(id) ?? plain.load(id) };
 }
 
 /** A release's data has the version of its last migration. */

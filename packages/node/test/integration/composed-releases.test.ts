@@ -12,6 +12,7 @@ const sourceOf = (expression: string, head = ''): string =>
 const withoutModule = sourceOf('1').replace('module: import.meta.url,', '');
 
 const importLine = "import { keepReleases } from '@rsl/releases';";
+const importSnapshots = "import { fileSnapshots, snapshots } from '@rsl/snapshot';";
 const kept = '(await keepReleases(machine, { dataDir })).create()';
 
 interface Program {
@@ -35,14 +36,16 @@ const mainOf = ({
   import { MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
   import { machine } from './machine.js';
   const [dataDir, disk, patiently] = ['data', new MemoryDisk(), ${JSON.stringify(patiently)}];
-  async function run(stateMachine) {
-    const parts = { log: ${logFactory}, transport: memoryTransport(new MemoryNetwork(), 'a') };
+  async function run(stateMachine, snapshots) {
+    const transport = memoryTransport(new MemoryNetwork(), 'a');
+    const parts = { log: ${logFactory}, transport, snapshots };
     const replica = await startReplica({ group: 'default', self: 1, stateMachine, ...parts });
     if (replica.status().members.length === 0)
       await replica.createGroup([{ id: 1, addresses: { memory: 'a' } }], patiently);
     while (replica.status().release.active !== stateMachine.releases.own) await sleep(10);
     await stateMachine.commands(replica).run(undefined, patiently);
     console.log(JSON.stringify(await stateMachine.queries(replica).read(undefined, patiently)));
+    await snapshots?.saveNow();
     await replica.close();
   }
   await run(${create});
@@ -52,7 +55,7 @@ const mainOf = ({
 function createApp() {
   const app = new TestApp();
   fs.rmSync(join(app.folder, 'node_modules/@rsl/node'));
-  for (const name of ['core', 'log-file', 'machine', 'releases', 'testing'])
+  for (const name of ['core', 'log-file', 'machine', 'releases', 'snapshot', 'testing'])
     app.link(`node_modules/@rsl/${name}`, packagePath(`@rsl/${name}`));
   function run(source: string, program: Program = {}) {
     app.write({ 'machine.js': source, 'main.js': mainOf(program) });
@@ -107,6 +110,17 @@ test('a machine without a module is told that it can never change', async () => 
   const { refusalOf, run } = createApp();
   expect(await refusalOf(withoutModule)).toContain('add `module: import.meta.url`');
   expect((await run(withoutModule, bare)).stderr).toContain('its code can never change');
+});
+
+// Commit 0fd7b2993 also ran the module of a composed replica without a copy.
+test('data that was written without copies opens with the same code, and then deploys', async () => {
+  const { refusalOf, run } = createApp();
+  const create = `${kept}, snapshots({ store: fileSnapshots(dataDir + '/snapshots') })`;
+  const saving = { head: `${importLine} ${importSnapshots}`, create };
+  await run(withoutModule, bare);
+  expect(await refusalOf(sourceOf('2'))).toContain('start with its code');
+  expect(await run(sourceOf('1'), saving)).toMatchObject({ stdout: '[1,1]\n' });
+  expect(await run(sourceOf('2'), saving)).toMatchObject({ stdout: '[1,1,2]\n' });
 });
 
 test.each([

@@ -16,6 +16,7 @@ import {
   type ReleaseCopies,
   machineOf,
   withCopies,
+  withUncopied,
 } from '@rsl/machine/internal';
 import { CopyFiles, type SharedCopyFiles } from './copy-files.ts';
 import { type Copy, moduleError, nodeMajor } from './copy.ts';
@@ -94,7 +95,7 @@ export async function openCopies(
 ): Promise<ReleaseCopies | undefined> {
   const own = await ownReleaseOf(machine);
   const files = dataDir === undefined ? undefined : new CopyFiles(dataDir, shared);
-  return own && copiesAround(own, files, logger);
+  return own && withUncopied(await copiesAround(own, files, logger), definitionOf(machine));
 }
 
 async function copiesAround(
