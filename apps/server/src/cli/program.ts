@@ -18,6 +18,7 @@ import {
   parseSlot,
 } from 'rsl/internal';
 import { addAdminOptions } from '../admin/admin-options.ts';
+import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
 import {
@@ -26,6 +27,7 @@ import {
   checkSecuritySettings,
 } from '../security/security-options.ts';
 import { applicationVersion } from '../state/application-version.ts';
+import { checkKeyspace } from '../state/load.ts';
 import { serverVersion } from '../version.ts';
 import { doctorSettingsOf } from './doctor-settings.ts';
 import { printFailure } from './logger.ts';
@@ -84,7 +86,11 @@ export function createProgram(actions: CliActions): Command {
 
 export function createReplayMachine() {
   const stateMachine = new KeyValueMachine(/* queryReplyBytesMax */ 0);
-  return { stateMachine, describe: () => ({ keys: stateMachine.keyspace.size }) };
+  const checker = {
+    version: applicationVersion,
+    load: (chunks: AsyncIterable<Uint8Array>) => checkKeyspace(chunks, parseWaitingCommand),
+  };
+  return { stateMachine, checker, describe: () => ({ keys: stateMachine.keyspace.size }) };
 }
 
 /** Adds the options that `start` and `join` share. `--help` lists them in this order. */

@@ -24,12 +24,23 @@ const firstGeneration = 0;
  * `checkSize` with the memory that the keys will need. Throws MalformedError if the snapshot is
  * truncated or invalid.
  */
-export async function loadKeyspace(
+export function loadKeyspace(
   chunks: AsyncIterable<Uint8Array>,
   checkSize: (usedBytes: number) => void,
   parseWaiter: ParseWaitingCommand,
 ): Promise<Keyspace> {
-  const loader = new Loader(checkSize, parseWaiter);
+  return readBlocks(chunks, new Loader(checkSize, parseWaiter, /* keepsKeys */ true));
+}
+
+/** Decodes like `loadKeyspace`, but holds only one key at a time, and so misses a repeated key. */
+export async function checkKeyspace(
+  chunks: AsyncIterable<Uint8Array>,
+  parseWaiter: ParseWaitingCommand,
+): Promise<void> {
+  await readBlocks(chunks, new Loader(() => {}, parseWaiter, /* keepsKeys */ false));
+}
+
+async function readBlocks(chunks: AsyncIterable<Uint8Array>, loader: Loader): Promise<Keyspace> {
   let buffer = Buffer.alloc(0);
   let neededBytes = lengthBytes;
   const pendingChunks: Uint8Array[] = [];
@@ -72,8 +83,15 @@ class Loader {
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
   readonly #parseWaiter: ParseWaitingCommand;
+  readonly #keepsKeys: boolean;
+  #readKeyCount = 0;
 
-  constructor(checkSize: (usedBytes: number) => void, parseWaiter: ParseWaitingCommand) {
+  constructor(
+    checkSize: (usedBytes: number) => void,
+    parseWaiter: ParseWaitingCommand,
+    keepsKeys: boolean,
+  ) {
+    this.#keepsKeys = keepsKeys;
     this.#parseWaiter = parseWaiter;
     this.#checkSize = checkSize;
   }
@@ -129,7 +147,8 @@ class Loader {
       value instanceof Stream ? new StreamDecoder(this.#remainingItems) : undefined;
     this.#entry = new Entry(key, value, firstGeneration);
     this.#entry.version = version;
-    this.#keyspace.restore(this.#entry, expireAtMs);
+    this.#readKeyCount += 1;
+    if (this.#keepsKeys) this.#keyspace.restore(this.#entry, expireAtMs);
   }
 
   #readItem(): void {
@@ -146,14 +165,14 @@ class Loader {
       if (value.has(text)) throw new MalformedError('duplicate member in snapshot');
       entry.setScore(text, score);
     } else entry.addMember(text);
-    if (--this.#remainingItems === 0) this.#keyspace.updateUsedBytes(entry);
+    if (--this.#remainingItems === 0 && this.#keepsKeys) this.#keyspace.updateUsedBytes(entry);
   }
 
   #readEnd(): void {
     const trailerKeyCount = this.#cursor.readVarint();
-    if (trailerKeyCount !== this.#keyCount || trailerKeyCount !== this.#keyspace.size) {
+    if (trailerKeyCount !== this.#keyCount || trailerKeyCount !== this.#readKeyCount) {
       throw new MalformedError(
-        `expected ${this.#keyCount} keys in snapshot, got ${this.#keyspace.size}`,
+        `expected ${this.#keyCount} keys in snapshot, got ${this.#readKeyCount}`,
       );
     }
     this.#hasEnded = true;

@@ -11,6 +11,7 @@ import { freePort } from '@rsl/fixtures/free-port.ts';
 import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
+import { createSnapshot } from '@rsl/snapshot/offline';
 import { formatFailure } from 'rsl/internal';
 import { exitCodeOf } from 'rsl/src/common/failure.ts';
 import { type InspectLogOptions, printLog } from 'rsl/src/inspect/inspect-log.ts';
@@ -18,6 +19,8 @@ import { printSnapshots } from 'rsl/src/inspect/inspect-snapshots.ts';
 import { TextWriter } from 'rsl/src/inspect/text-writer.ts';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createProgram } from '../../src/cli/program.ts';
+import { KeyValueMachine } from '../../src/key-value-machine.ts';
+import { Entry } from '../../src/state/entry.ts';
 
 const directories: string[] = [];
 
@@ -238,6 +241,17 @@ describe('inspect log as JSON', () => {
   });
 });
 
+/** Writes the snapshot of a server, with `count` keys of a kilobyte. */
+async function createServerSnapshot(count: number): Promise<string> {
+  const machine = new KeyValueMachine(0);
+  for (let i = 0; i < count; i++)
+    machine.keyspace.restore(new Entry(`key ${i}`, 'x'.repeat(1000), 0), 0);
+  const to = temporaryDirectory();
+  await createSnapshot({ to, group: 'g', data: machine.save(machine.version) });
+  return to;
+}
+
+/** Writes a snapshot of a layout that only a later version could load. */
 async function createSnapshots(): Promise<string> {
   const directory = temporaryDirectory();
   const snapshots = await fileSnapshots(directory).open(contextOf('g'));
@@ -251,11 +265,11 @@ async function createSnapshots(): Promise<string> {
 describe('inspect snapshots', () => {
   test('prints a text report', async () => {
     const directory = await createSnapshots();
-    const options = { directory, json: false, verify: true };
+    const options = { directory, json: false, verify: false };
     const text = await captureOutput((output) => printSnapshots(options, output));
     expect(text.split('\n')).toEqual([
       `${directory}: committed snapshots: 1`,
-      '0000000000000042.snapshot  group "g", slot 42, 10 bytes, verified',
+      '0000000000000042.snapshot  group "g", slot 42, 10 bytes, not verified',
       expect.stringMatching(/^ {2}SHA-256 [0-9a-f]{64}$/),
       expect.stringMatching(/^ {2}layout 3, chunks of 1048576 bytes, \d+ bytes in the file$/),
       '  configuration 1 from slot 1: replica 1 (voter), store 0123456789abcdef tcp "a:1"',
@@ -284,6 +298,18 @@ describe('rsl-server inspect', () => {
     return { exitCode, output: inspect.output, stderr: await inspect.waitForStderr() };
   }
 
+  test('a backup that is larger than the heap is verified and restored', async () => {
+    const backup = await createServerSnapshot(200_000);
+    const smallHeap = ['env', 'NODE_OPTIONS=--max-old-space-size=96'];
+    for (const args of [
+      ['inspect', 'snapshots', backup, '--verify'],
+      ['restore', backup, '--data', temporaryDirectory()],
+    ]) {
+      const tool = new ServerProcess(smallHeap, ...args);
+      expect(await tool.exitCode, await tool.waitForStderr()).toBe(0);
+    }
+  });
+
   test('exits with 0 if intact, 1 if damaged, and 2 for invalid arguments', async () => {
     const log = await createLog();
     const intact = await run('log', log, '--json');
@@ -298,8 +324,13 @@ describe('rsl-server inspect', () => {
     const damaged = await run('log', log);
     expect(damaged.exitCode).toBe(1);
     expect(damaged.output).toContain('the value of slot 3 fails its checksum');
-    expect(await run('snapshots', await createSnapshots(), '--verify')).toMatchObject({
+    expect(await run('snapshots', await createServerSnapshot(1), '--verify')).toMatchObject({
       exitCode: 0,
+      output: expect.stringContaining(' bytes, verified'),
+    });
+    expect(await run('snapshots', await createSnapshots(), '--verify')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('has layout version 3'),
     });
     for (const args of [['log', path.join(log, 'nowhere')], ['snapshots', log], ['log'], []]) {
       const result = await run(...args);

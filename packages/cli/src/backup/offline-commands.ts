@@ -91,7 +91,7 @@ async function restore(
   try {
     const store = await prepareTarget('data', data, isHost ? group : undefined);
     await withProgress(() =>
-      checkLoadable({ backup, onProgress: showOfflineProgress }, builtIn?.().stateMachine),
+      checkLoadable({ backup, onProgress: showOfflineProgress }, builtIn?.().checker),
     );
     const source = { backup, group, ...(slot !== undefined && { slot }) };
     const { bytes, initialState, location } = await withProgress(() =>

@@ -19,6 +19,8 @@ import { importSqliteStore } from './sqlite-store.ts';
 /** Creates the state machine of a program that always runs the same one, such as `rsl-server`. */
 export type BuiltInMachine = () => {
   readonly stateMachine: StateMachine;
+  /** Decodes a saved state without keeping it, because a tool may have less heap than a replica. */
+  readonly checker?: Pick<StateMachine, 'load' | 'version'>;
   /** Returns counts that describe the state, such as `{ keys: 12 }`. */
   readonly describe?: () => Readonly<Record<string, number>>;
 };

@@ -50,7 +50,7 @@ async function addLoadFailures(
     if (verified !== true || meta?.slot === 0) continue;
     try {
       const options = { backup: file, onProgress: showOfflineProgress };
-      await checkLoadable(options, builtIn?.().stateMachine);
+      await checkLoadable(options, builtIn?.().checker);
     } catch (error) {
       if (!existsSync(file)) continue; // A running replica has replaced the snapshot.
       if (!isRslError(error) || error.code === 'RSL_INCOMPATIBLE') throw error;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSnapshot, defineMachine, restoreBackup, rewriteSnapshot } from '@rsl/node';
 import { checkLoadable } from '@rsl/node/internal';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { printSnapshots } from '../../src/inspect/inspect-snapshots.ts';
 import { addOperatorCommands, createBaseProgram } from '../../src/program.ts';
 
@@ -81,10 +81,9 @@ test.each([
 
 test('a program with a machine of its own loads the backup into it', async () => {
   const { backup, target } = await backupWith((bytes: Buffer) => bytes);
-  const stateMachine = { load: () => Promise.reject(new Error('not mine')), close: vi.fn() };
-  const options = { machine: () => ({ stateMachine }) };
+  const checker = { load: () => Promise.reject(new Error('not mine')) };
+  const options = { machine: () => ({ checker }) };
   await expect(restoreWithCli(backup, target, options)).rejects.toThrow('not mine');
-  expect(stateMachine.close).toHaveBeenCalledOnce();
   expect(fs.existsSync(target)).toBe(false);
   const instance = machine.create();
   await checkLoadable({ backup }, instance);
