@@ -58,7 +58,7 @@ export function withoutCopies(definition: AnyDefinition): ReleaseCopies {
   return { own, ids: [own], load, async store() {}, storesNothing: true };
 }
 
-/** Also offers `definition` as it runs without a copy, so that data that it wrote that way opens. */
+/** Also offers `definition` as it runs without a copy, for data that it has written that way. */
 export function withUncopied(copies: ReleaseCopies, definition: AnyDefinition): ReleaseCopies {
   const plain = withoutCopies(definition);
   return { ...copies, uncopied: plain.own, load: (id) => copies.load(id) ?? plain.load(id) };

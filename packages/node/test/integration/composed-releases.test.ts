@@ -113,7 +113,7 @@ test('a machine without a module is told that it can never change', async () => 
 });
 
 // Commit 0fd7b2993 also ran the module of a composed replica without a copy.
-test('data that was written without copies opens with the same code, and then deploys', async () => {
+test('data from a run without copies opens with the same code, and then deploys', async () => {
   const { refusalOf, run } = createApp();
   const create = `${kept}, snapshots({ store: fileSnapshots(dataDir + '/snapshots') })`;
   const saving = { head: `${importLine} ${importSnapshots}`, create };
