@@ -108,6 +108,17 @@ export interface Application {
   readonly hasOutcomes: boolean;
   /** Returns the records of the slots executed since the last call. */
   takeOutcomes(): readonly OutcomesRecord[];
+  /** The slot through which the records that `takeOutcomes` has and had are complete. */
+  readonly outcomesThrough: Slot;
+  /** Makes an application on another thread pass on the records through `slot` without delay. */
+  requestOutcomes?(slot: Slot): void;
+  /** While true, the answers of each slot that is passed to `execute` wait for `releaseAnswers`. */
+  holdsAnswers: boolean;
+  /** The last slot for which an answer waits, or 0. */
+  readonly awaitedSlot: Slot;
+  releaseAnswers(through: Slot): void;
+  /** Lets the application save snapshots again; see `Probation`. */
+  endProbation(): void;
   /** See `Releases.describeSlotsAfter`. Absent if the engine has a thread of its own. */
   describeSlotsAfter?(slot: Slot, through: Slot): string | undefined;
   /** Fails all calls while this replica lacks release `id`. Pass undefined to accept them again. */

@@ -34,6 +34,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'time-ahead': 0,
   'options-differ': 0,
   'locales-differ': 0,
+  'runtimes-differ': 0,
   'other-group': 0,
   'not-admitted': 0,
   'needs-renewal': 0,

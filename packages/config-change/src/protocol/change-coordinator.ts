@@ -34,6 +34,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   transferLeadership(among: readonly ReplicaId[], nowMs: number): void;
   readonly timeouts: ChangeTimeouts;
   readonly pollUnfitness: WrapperContext['pollUnfitness'];
+  readonly pollUnconfirmed?: WrapperContext['pollUnconfirmed'] | undefined;
 }
 
 const progressIntervalMs = 250;
@@ -148,13 +149,23 @@ export class ChangeCoordinator {
     const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
     if (isReady && context.freeSlots > 0 && !this.#isAwaitingCapabilities(change, context)) {
       if (this.#tryHandOver(change, context)) return;
-      return this.#context.propose(change.createStopValue(context), nowMs);
+      this.#lagging = this.#pollUnconfirmed(change);
+      if (this.#lagging.length === 0)
+        return this.#context.propose(change.createStopValue(context), nowMs);
     }
     if (nowMs - this.#progressSentAtMs < progressIntervalMs) return;
     this.#progressSentAtMs = nowMs;
     for (const [to, requestId] of change.requesters) {
       this.#context.send(to, { kind: 'progress', requestId, lagging: this.#lagging }, nowMs);
     }
+  }
+
+  /** Returns the voters that must still confirm results which may depend on the runtime. */
+  #pollUnconfirmed({ isForced, target }: MembershipChange): readonly LaggingMember[] {
+    const voters = target.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+    const problem = 'has yet to confirm the results of slots that ran on different runtimes';
+    const ids = isForced ? [] : (this.#context.pollUnconfirmed?.(voters) ?? []);
+    return ids.map((id) => ({ id, behindSlots: 0, problem }));
   }
 
   /**

@@ -124,6 +124,7 @@ export class ConfigExchange {
         context.stepProtocol({ kind: 'transfer', to: undefined, among }, nowMs),
       timeouts,
       pollUnfitness,
+      pollUnconfirmed: replica.pollUnconfirmed,
     });
   }
 

@@ -263,6 +263,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   barrier(level: ReadLevel, options?: CallOptions): Promise<Slot>;
   /**
+   * Call right after reading the state, and await the result before you reveal what you have read.
+   * Returns undefined if there is nothing to wait for, as while all voters have the same runtime.
+   * Otherwise resolves once a quorum has recorded the same outcomes for the slots executed so far.
+   * Rejects like `barrier`. The results of commands wait in the same way by themselves.
+   */
+  confirm(options?: CallOptions): Promise<void> | undefined;
+  /**
    * The last slot that the state machine has executed. To learn which slot a read reflects, read
    * the state and this property without an `await` in between.
    */

@@ -7,20 +7,10 @@ import { isNativeError } from 'node:util/types';
 import { requires } from '@rsl/contracts';
 import type { Alarm } from '../ports/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
-import {
-  applicationVersionMax,
-  type GroupRelease,
-  isRetriedWith,
-  releaseStampOf,
-} from '../codec/group-settings.ts';
+import { type GroupRelease, isRetriedWith, releaseStampOf } from '../codec/group-settings.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
-import {
-  CommandExceptionError,
-  commandUnreadableError,
-  OverloadedError,
-  RslError,
-} from '../errors/errors.ts';
+import { CommandExceptionError, OverloadedError, RslError } from '../errors/errors.ts';
 import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
 import { logFullError } from '../errors/log-full.ts';
 import { missingReleaseError } from '../errors/missing-release.ts';
@@ -41,6 +31,10 @@ import type {
 } from '../ports/optional-parts.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec, SlotContext, StateMachine } from '../ports/state-machine.ts';
+import { createVersionReader } from '../proposals/version-reader.ts';
+import { describeRuntime } from '../system/runtime-text.ts';
+import { AnswerGate, unconfirmedText } from './answers/answer-gate.ts';
+import { closedError } from '../errors/stopped-replica.ts';
 import { OutcomeJournal } from './outcome-journal.ts';
 import { OverloadMonitor } from './overload-monitor.ts';
 import { ReadBarriers } from './read-barriers.ts';
@@ -56,11 +50,7 @@ import { sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
-import {
-  deadlineError,
-  ProposalQueue,
-  type ProposalQueueOptions,
-} from '../proposals/proposal-queue.ts';
+import { deadlineError, ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotTimer } from '../proposals/slot-timer.ts';
 import { type OpenedPosition, StoredState } from './stored-state.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
@@ -112,6 +102,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   readonly costs: CommandCosts;
   /** What a snapshot saves and loads. */
   readonly state: LocalReplicatedState;
+  readonly answers: AnswerGate;
+  holdsAnswers = false;
   readonly engine: E;
   readonly #options: LocalApplicationOptions;
   readonly #runner: StateMachineRunner;
@@ -162,6 +154,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     });
     this.#overload = new OverloadMonitor(options, () => this.#reportAlarms());
     this.#barriers = new ReadBarriers(limits, (error) => this.onRefused(1, error));
+    this.answers = new AnswerGate(this.#proposals.held, limits);
     const timer = new SlotTimer(clock, this.costs, () => this.engine.onSlowExecution?.());
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics, timer);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, {
@@ -218,7 +211,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   }
 
   get isIdle(): boolean {
-    if (this.#overload.isOverloaded) return false;
+    if (this.#overload.isOverloaded || this.answers.awaitedSlot > 0) return false;
     return this.#proposals.pending.count === 0 && this.#barriers.waiterCount === 0;
   }
 
@@ -383,6 +376,26 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
   }
 
+  /** See `Replica.confirm`. The last executed slot must not be released yet. */
+  async confirm(deadlineMs: number, { signal }: CallOptions): Promise<void> {
+    this.throwIfClosed();
+    this.throwIfDiverged();
+    this.engine.wake();
+    return this.answers.wait(this.#runner.stateThrough, deadlineMs, signal);
+  }
+
+  get awaitedSlot(): Slot {
+    return this.answers.awaitedSlot;
+  }
+
+  releaseAnswers(through: Slot): void {
+    this.answers.release(through);
+  }
+
+  endProbation(): void {
+    this.#runner.journal.endProbation();
+  }
+
   throwIfClosed(): void {
     if (this.#closed !== undefined) throw closedError(this.#closed.failure);
     if (this.#isClosing) throw closedError(undefined);
@@ -456,6 +469,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   /** Executes a decided slot. `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
+    this.answers.beforeSlot(slot, this.holdsAnswers);
     this.#heapGuard?.beforeSlot(value.bytes.length);
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
@@ -554,6 +568,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     const unknown = new RslError('RSL_OUTCOME_UNKNOWN', error.message, { cause: error });
     this.#proposals.pending.rejectEach((mayExecute) => (mayExecute ? unknown : error));
     this.#barriers.rejectAll(error);
+    this.answers.rejectReads(error);
   }
 
   describeSlotsAfter(slot: Slot, through: Slot): string | undefined {
@@ -562,6 +577,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   get hasOutcomes(): boolean {
     return this.#runner.journal.hasPending;
+  }
+
+  get outcomesThrough(): Slot {
+    return this.#runner.executedThrough;
   }
 
   takeOutcomes(): readonly OutcomesRecord[] {
@@ -597,12 +616,14 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   expire(nowMs: number): readonly ReadId[] {
     // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
-    const explain = (): string => (connections ??= this.engine.describeConnections());
+    const explain = (): string =>
+      (connections ??= this.awaitedSlot > 0 ? unconfirmedText : this.engine.describeConnections());
     this.#proposals.roundTripMs = this.engine.roundTripMs;
     const refusedCount = this.#proposals.onTick(nowMs);
     if (refusedCount > 0) this.onRefused(refusedCount, lateCallError());
     this.#overload.onTick(nowMs);
     this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
+    this.answers.expire(nowMs);
     return this.#barriers.expire(nowMs, explain);
   }
 
@@ -623,6 +644,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     this.#sharedHeap?.sessionTables.delete(this.#runner.sessions);
     this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
+    this.answers.rejectReads(closedError(failure));
     this.#runner.executedSlots.close(failure);
   }
 
@@ -648,6 +670,7 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
   const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
+    runtime: describeRuntime(stateMachine.runtimeParts),
     unfinishedSlot: stateMachine.watchdog?.unfinished?.slot,
     divergence: recordedDivergence,
     acceptMismatchAt,
@@ -658,30 +681,4 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   // restart of all members could make them agree on results that no caller has received.
   if (recordedDivergence?.isOutvoted === true) journal.discard();
   return journal;
-}
-
-/** `mayExecute` is true for a command that has been sent to a leader. */
-function closedError(failure: RslError | undefined, mayExecute = false): RslError {
-  const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
-  const options = failure === undefined ? undefined : { cause: failure };
-  if (!mayExecute) return new RslError('RSL_CLOSED', `the replica ${reason}`, options);
-  const message = `the replica ${reason}; the command may still execute`;
-  return new RslError('RSL_OUTCOME_UNKNOWN', message, options);
-}
-
-/**
- * Returns a function that tells which application version a command requires. For an unknown
- * command, the function returns an impossibly high version, so that the command is refused.
- */
-function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
-  const commandVersion = machine.commandVersion?.bind(machine);
-  if (commandVersion === undefined) return undefined;
-  return (bytes, start, end) => {
-    try {
-      const version = Math.ceil(commandVersion(bytes, start, end) ?? Infinity);
-      return version <= applicationVersionMax ? Math.max(0, version) : applicationVersionMax + 1;
-    } catch (cause) {
-      throw commandUnreadableError(cause);
-    }
-  };
 }

@@ -9,6 +9,7 @@
 import { mixHash } from '../codec/checksum-history.ts';
 import {
   encodeOutcomes,
+  newestRecordedRange,
   noOutcomes,
   type OutcomeRun,
   recordedChecksumOf,
@@ -26,6 +27,7 @@ import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts'
 import type { Slot } from '../paxos/slot.ts';
 import type { Releases } from '../ports/state-machine.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
+import { isSameRuntime } from '../system/runtime-text.ts';
 
 /** The outcomes hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
 export const skippedSlotHash = 1;
@@ -48,6 +50,8 @@ export interface JournalOptions {
    */
   readonly isOffline?: boolean;
   readonly recorded?: RecordedOutcomes | undefined;
+  /** See `describeRuntime`. Given only by a replica, which may then be on probation. */
+  readonly runtime?: string;
   /** The slot in which an earlier process has ended, if known. All before it have executed. */
   readonly unfinishedSlot?: Slot | undefined;
   /** See the option of the same name. */
@@ -58,7 +62,11 @@ export interface JournalOptions {
 export class OutcomeJournal {
   readonly #releases: Releases | undefined;
   readonly #options: JournalOptions;
-  readonly #jsRuntime = jsRuntime.describe();
+  readonly #jsRuntime: string;
+  /** True from a start on another runtime until the voters have been compared; see `Probation`. */
+  #isOnProbation: boolean;
+  /** True if slots without a record have executed on probation. No snapshot may include them. */
+  hasUnprovenSlots = false;
   #recorded: RecordedOutcomes;
   #generation: number;
   /** The records of a new generation must outlast the older ones that they supersede. */
@@ -75,6 +83,14 @@ export class OutcomeJournal {
     this.#divergence = options.isOffline === true ? options.divergence : undefined;
     this.#recorded = options.recorded ?? noOutcomes;
     this.#generation = this.#recorded.generation;
+    const { runtime } = options;
+    this.#jsRuntime = runtime ?? jsRuntime.describe();
+    const previous = newestRecordedRange(this.#recorded)?.jsRuntime ?? this.#jsRuntime;
+    this.#isOnProbation = runtime !== undefined && !isSameRuntime(previous, runtime);
+  }
+
+  endProbation(): void {
+    this.#isOnProbation = this.hasUnprovenSlots = false;
   }
 
   /** The last slot that may still have to be verified. */
@@ -133,7 +149,7 @@ export class OutcomeJournal {
   }
 
   get #lastRecordedSlot(): Slot {
-    return this.#recorded.runtimeRanges.reduce((last, { through }) => Math.max(last, through), 0);
+    return newestRecordedRange(this.#recorded)?.through ?? 0;
   }
 
   /** Throws ReplayMismatchError if `onExecuted` would, but records nothing. */
@@ -158,6 +174,7 @@ export class OutcomeJournal {
       // An accepted skip in a gap of the records changes the recorded slots after that gap.
       this.#discardFrom(slot);
     }
+    this.hasUnprovenSlots = this.#isOnProbation;
     this.#record(slot, checksum, this.#jsRuntime);
   }
 
@@ -181,7 +198,8 @@ export class OutcomeJournal {
     } else if (checksum === skippedChecksum) kind = 'skipped';
     const suspects = this.#releases?.describeSlotsAfter(slot - 1);
     const original = recordedRuntimeOf(this.#recorded, slot);
-    const jsRuntimes = { original, current: this.#jsRuntime };
+    const current = isSameRuntime(original, this.#jsRuntime) ? original : this.#jsRuntime;
+    const jsRuntimes = { original, current };
     return new ReplayMismatchError({ kind, slot, suspects, jsRuntimes });
   }
 

@@ -81,7 +81,7 @@ export class LocalReplicatedState implements ReplicatedState {
     // A requested snapshot is the exception, because every replica must save that very slot.
     const hasReplayed = isVerifyingReplay && executedThrough > 0;
     const isUnverified = hasReplayed && executedThrough < journal.recordedThrough;
-    if (isUnverified && !isSnapshotRequested) return false;
+    if ((isUnverified || journal.hasUnprovenSlots) && !isSnapshotRequested) return false;
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
 

@@ -17,6 +17,7 @@ import {
   slotResultBytesMaxOf,
   smallResultBytes,
 } from '../sessions/session-limits.ts';
+import type { HeldResults, ResultSink } from '../proposals/held-results.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
@@ -28,6 +29,7 @@ export class ResultDispatcher implements BatchResults {
   readonly #plan: SlotPlan;
   readonly #runId: number;
   readonly #pending: ProposalQueue['pending'];
+  readonly #held: HeldResults;
   /** For each command, its sequence number in `#pending`, or 0 if no local caller awaits it. */
   #sequences = new Float64Array(16);
   #hasLocalCommands = false;
@@ -70,6 +72,7 @@ export class ResultDispatcher implements BatchResults {
     this.#plan = plan;
     this.#runId = proposals.runId;
     this.#pending = proposals.pending;
+    this.#held = proposals.held;
   }
 
   /**
@@ -179,11 +182,15 @@ export class ResultDispatcher implements BatchResults {
         this.#settle(sequence, this.#errors.get(position));
       } else if (this.#plan.hasResult(position)) {
         const count = hasErrors ? 1 : this.#countConsecutiveResults(position);
-        this.#pending.resolveRange(sequence, count, this.#plan.results, position);
+        this.#sink.resolveRange(sequence, count, this.#plan.results, position);
         position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
     if (hasErrors) this.#clearErrors();
+  }
+
+  get #sink(): ResultSink {
+    return this.#held.slot === 0 ? this.#pending : this.#held;
   }
 
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
@@ -202,12 +209,12 @@ export class ResultDispatcher implements BatchResults {
   /** Resolves a local proposal with its result, or rejects it with the matching error. */
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined || outcome === 'stale') return;
-    if (outcome instanceof RslError) this.#pending.reject(sequence, outcome);
+    if (outcome instanceof RslError) this.#sink.reject(sequence, outcome);
     else if (outcome === 'gone' && this.#skippedSlots.size > 0)
-      this.#pending.reject(sequence, maybeSkippedError());
+      this.#sink.reject(sequence, maybeSkippedError());
     else if (typeof outcome === 'string')
-      this.#pending.reject(sequence, rejectionError(outcome, this.#plan));
-    else this.#pending.resolve(sequence, outcome);
+      this.#sink.reject(sequence, rejectionError(outcome, this.#plan));
+    else this.#sink.resolve(sequence, outcome);
   }
 
   #isLocal(position: number): boolean {

@@ -229,6 +229,13 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
   }
 
+  confirm(options: CallOptions = noOptions): Promise<void> | undefined {
+    const { application } = this.#context;
+    if (application.answers.isReleased(application.progress.stateThrough)) return undefined;
+    checkCallOptions(options);
+    return application.confirm(this.#proposalApi.computeDeadline(options.timeoutMs), options);
+  }
+
   get executedThrough(): Slot {
     return this.#context.application.progress.executedThrough;
   }

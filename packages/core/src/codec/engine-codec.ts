@@ -5,6 +5,12 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
+import {
+  type ConfirmReply,
+  type ConfirmRequest,
+  readConfirmReply,
+  writeConfirmReply,
+} from './agreement-codec.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import {
   channels,
@@ -215,6 +221,8 @@ export type EngineMessage =
   | StoreVersionMessage
   | StoreVersionReply
   | ReportMessage
+  | ConfirmRequest
+  | ConfirmReply
   | StatusRequest
   | StatusReply;
 export type EngineMessageKind = EngineMessage['kind'];
@@ -233,6 +241,8 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   'link-progress': [channels.requests, 25],
   'report-request': [channels.requests, 26],
   'report-reply': [channels.requests, 27],
+  'confirm-request': [channels.requests, 28],
+  'confirm-reply': [channels.requests, 29],
   discover: [channels.creation, 1],
   'creation-request': [channels.creation, 2],
   'creation-accepted': [channels.creation, 3],
@@ -276,6 +286,10 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return writeStatusRequest(message, fields);
     case 'status-reply':
       return writeStatusReply(message, fields);
+    case 'confirm-request':
+      return fields.u64(message.through);
+    case 'confirm-reply':
+      return writeConfirmReply(message, fields);
     case 'link-probe':
     case 'link-echo':
       fields.u8(probeRoutes.indexOf(message.route));
@@ -354,6 +368,10 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       return readStatusRequest(fields);
     case 'status-reply':
       return readStatusReply(fields);
+    case 'confirm-request':
+      return { kind, through: fields.u64() };
+    case 'confirm-reply':
+      return readConfirmReply(fields);
     case 'link-probe':
     case 'link-echo':
       return readProbe(kind, frame);

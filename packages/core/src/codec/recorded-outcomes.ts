@@ -68,6 +68,14 @@ export const recordedChecksumOf = ({ pages }: RecordedOutcomes, slot: Slot): num
 export const recordedRuntimeOf = ({ runtimeRanges }: RecordedOutcomes, slot: Slot): string =>
   runtimeRanges.findLast(({ after, through }) => after < slot && slot <= through)?.jsRuntime ?? '';
 
+/** Returns the range that includes the last recorded slot, if there is one. */
+export const newestRecordedRange = (outcomes: RecordedOutcomes): RuntimeRange | undefined =>
+  outcomes.runtimeRanges.toSorted((a, b) => a.through - b.through).at(-1);
+
+/** True for a record that only starts a generation. */
+export const hasNoSlots = ({ bytes }: OutcomesRecord): boolean =>
+  bytes.length === headerBytes + (bytes[headerBytes - 1] ?? 0);
+
 /** Folds records, in any order, into `RecordedOutcomes`. */
 export class OutcomeCollector {
   #generation = 0;

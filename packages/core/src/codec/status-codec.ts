@@ -7,6 +7,11 @@ import { frameError } from '../errors/errors.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
+import {
+  type AgreementStatus,
+  readAgreementStatus,
+  writeAgreementStatus,
+} from './agreement-codec.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
 import { DigestHistory } from './digest-history.ts';
@@ -151,6 +156,8 @@ export interface StatusReply extends Capabilities {
   /** The last slot in which the sender may have voted. */
   readonly lastSlot: Slot;
   readonly skips: readonly SkipReport[];
+  /** Undefined if the sender has an RSL version that never holds its answers. */
+  readonly agreement?: AgreementStatus | undefined;
 }
 
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
@@ -209,6 +216,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
     out.u64(slot);
     out.u8(skipStates.indexOf(state));
   }
+  if (reply.agreement !== undefined) writeAgreementStatus(reply.agreement, out);
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
@@ -319,6 +327,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
       slot: reader.u64(),
       state: skipStates[reader.u8()] ?? 'uncertain',
     })),
+    agreement: reader.remaining > 0 ? readAgreementStatus(reader) : undefined,
   };
   reader.skip(reader.remaining);
   return reply;

@@ -10,6 +10,11 @@ import { AddressChooser } from './admission/address-chooser.ts';
 import { Admission } from './admission/admission.ts';
 import { PeerNotifier } from './admission/peer-notifier.ts';
 import { SentRefusals } from './admission/refusals.ts';
+import { Agreement } from './agreement/agreement.ts';
+import { ChangeGate } from './agreement/change-gate.ts';
+import { ConfirmResponder } from './agreement/confirm-responder.ts';
+import { Confirmations } from './agreement/confirmations.ts';
+import { Probation } from './agreement/probation.ts';
 import { Batcher } from './batcher.ts';
 import { CatchUpServer } from './catch-up-server.ts';
 import type { Component } from './component.ts';
@@ -74,6 +79,9 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   c.clocks,
   c.readGate,
   c.divergence,
+  c.agreement,
+  c.confirmResponder,
+  c.changeGate,
   c.releases,
   c.deploys,
   c.election,
@@ -103,7 +111,6 @@ export function createComponents(options: LocalEngineOptions) {
     backpressure: new Backpressure({ ...parts, batcher, executionQueue }),
     ticker: new Ticker({ ...context, batcher, statusIntervalMs: timings.statusIntervalMs }),
     transferCalls: new TransferCalls({ ...context, self: identity, election }),
-    outcomeWriter: new OutcomeWriter(context),
     catchUpServer: new CatchUpServer(context),
     statusReporter: new StatusReporter(parts),
     slowExecution: new SlowExecution(clock),
@@ -140,12 +147,14 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
   const checksumDetector = new DivergenceDetector<ChecksumHistory>(context.self);
   const histories = { checksumDetector, ownDigests: new DigestHistory() };
   const heapRelay = new HeapRelay(context);
-  const poller = new StatusPoller({ ...context, ...histories, heapRelay });
-  const deps = { ...context, poller, heapRelay };
+  const probation = new Probation(context);
+  const poller = new StatusPoller({ ...context, ...histories, heapRelay, probation });
+  const deps = { ...context, poller, heapRelay, probation };
   const record = new DivergenceRecord(context.persist, context.recovered.recordedDivergence);
   const divergence = new DivergenceMonitor({ ...deps, ...histories, record, rollbackDetector });
   const executionLimit = new ExecutionLimit(deps);
   const readers = {
+    ...createAgreement({ ...deps, divergence, executionLimit }),
     executionLimit,
     skipAgreement: new SkipAgreement({ ...deps, executionLimit, rollbackDetector }),
     divergence,
@@ -169,6 +178,24 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
   };
 }
 
+/** Creates the components that hold answers back while the members' runtimes differ. */
+function createAgreement(
+  deps: Omit<ConstructorParameters<typeof Agreement>[0], 'confirmations'> & {
+    readonly poller: StatusPoller;
+  },
+) {
+  const outcomeWriter = new OutcomeWriter(deps);
+  const confirmations = new Confirmations({ ...deps, outcomeWriter });
+  const agreement = new Agreement({ ...deps, confirmations });
+  return {
+    outcomeWriter,
+    agreement,
+    probation: deps.probation,
+    confirmResponder: new ConfirmResponder({ ...deps, outcomeWriter }),
+    changeGate: new ChangeGate({ ...deps, agreement, confirmations }),
+  };
+}
+
 function protocolServicesOf(
   parts: EngineContext & ReturnType<typeof createMonitors>,
 ): ProtocolServices {
@@ -177,6 +204,7 @@ function protocolServicesOf(
     capabilitiesOf: (id) =>
       id === self || poller.hasStatusOf(id) ? compatibility.capabilitiesOf(id) : undefined,
     pollUnfitness: (id) => health.pollUnfitness(id),
+    pollUnconfirmed: (nextVoters) => parts.changeGate.poll(nextVoters),
     links: () => links,
     gate: releases,
     firstUsableSnapshotSlot: () => repair.firstUsableSnapshotSlot(releases.firstUsableSnapshotSlot),

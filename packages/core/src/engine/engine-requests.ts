@@ -78,6 +78,10 @@ export function handleEngineMessage(
         readGate.release();
       });
       return inbox.scheduleTurn();
+    case 'confirm-request':
+      return components.confirmResponder.onRequest(from.id, message.through);
+    case 'confirm-reply':
+      return components.agreement.onConfirmReply(from.id, message);
     case 'report-request':
     case 'report-reply':
       return application.emit('report', { from: from.id, text: message.text });

@@ -195,6 +195,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
           applicationVersion: 1,
           hasSnapshots: false,
           hasConfigChange: false,
+          runtime: 'a runtime; ',
           jsRuntime: 'Node',
         },
         offers: { applicationVersion: 1, memoryBytesMax: 2 ** 30 },

@@ -94,6 +94,7 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Call before `start`. `through` is the last slot in the restored state, before log replay. */
   onStateRestored(through: Slot): void {
     this.#components.divergence.onStateRestored(through);
+    this.#components.probation.onStateRestored(through);
   }
 
   onSlowExecution(): void {
@@ -177,6 +178,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #turn(): void {
     const { disk, election, executionQueue, groupCommit, links, outbound } = this.#components;
     const { backpressure, outcomeWriter, ticker, timer, transferCalls } = this.#components;
+    const { agreement, confirmResponder } = this.#components;
     executionQueue.onTurnStart();
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
@@ -188,6 +190,8 @@ export class LocalEngine implements Engine, TransportEvents {
     election.resolvePolicyChanges();
     transferCalls.advance();
     if (this.protocol !== undefined) this.#proposeAndAnnounce(this.protocol);
+    if (agreement.isHolding) agreement.onTurnEnd();
+    if (!confirmResponder.isIdle) confirmResponder.reply();
     outcomeWriter.onTurnEnd(this.protocol, isTick);
     groupCommit.flush();
     disk.onAppended();
@@ -203,11 +207,13 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
   #proposeAndAnnounce(protocol: Protocol): void {
     const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#components;
+    const { changeGate, confirmResponder } = this.#components;
     const { view } = protocol;
-    if (!backpressure.pausesProposals && !logSpace.pausesProposals)
+    if (!backpressure.pausesProposals && !logSpace.pausesProposals && !changeGate.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
-    const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
+    const awaitsDecisions =
+      isClosing || !confirmResponder.isIdle || this.#application.awaitsDecisions;
     if (awaitsDecisions) executionQueue.release();
     const maySubscribe = awaitsDecisions && view.role !== 'phase2';
     if (view.needsTurnEnd === true || maySubscribe || isClosing)

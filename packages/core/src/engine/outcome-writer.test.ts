@@ -16,6 +16,8 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
   const written: number[] = [];
   const progress = { executedThrough: 0 };
   const disk = { isLow: false };
+  const probation = { isActive: false };
+  const onDurable: (() => void)[] = [];
   const protocol = { view } as Protocol;
   const lifecycle = { isRolledBack: false, protocol };
   let nowMs = 0;
@@ -25,14 +27,22 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
       get hasOutcomes() {
         return pending.length > 0;
       },
+      get outcomesThrough() {
+        return progress.executedThrough;
+      },
       takeOutcomes: () => pending.splice(0),
     },
+    inbox: { scheduleTurn() {} },
+    probation,
     clock: { nowMs: () => nowMs } as Deps['clock'],
     timings: { heartbeatMs: 100 } as Deps['timings'],
     log: { info: () => ({ lastSlot: 5 }) } as Deps['log'],
     lifecycle,
     disk,
-    groupCommit: { add: ([record]) => void written.push((record as OutcomesRecord).slot) },
+    groupCommit: {
+      add: ([record]) => void written.push((record as OutcomesRecord).slot),
+      whenDurable: (run) => void onDurable.push(run),
+    },
     persist: (record) => void written.push((record as OutcomesRecord).slot),
   });
   const execute = (): void => {
@@ -45,7 +55,7 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
     writer.onTurnEnd(protocol, /* isTick */ ms > 0 && records.length === 0);
     return written.splice(0);
   };
-  return { writer, execute, turn, written, progress, disk, lifecycle };
+  return { writer, execute, turn, written, progress, disk, lifecycle, probation, onDurable };
 }
 
 const isSettled = (promise: Promise<void>): Promise<boolean> =>
@@ -78,14 +88,36 @@ test('writes a record alone after 75 ms, and is not idle until then', () => {
   expect([turn(1_075), writer.isIdle]).toEqual([[1], true]);
 });
 
-test('drops the records while disk space is low, and then resumes', () => {
+test('defers the records while disk space is low, and then resumes', () => {
   const { disk, execute, turn, writer } = createFixture();
   disk.isLow = true;
   execute();
   expect([turn(0, decidedThrough), writer.isIdle]).toEqual([[], true]);
   disk.isLow = false;
   execute();
-  expect(turn(50, decidedThrough)).toEqual([2]);
+  expect(turn(50, decidedThrough)).toEqual([1, 2]);
+});
+
+test('writes a requested slot in the turn that executes it, and reports it once durable', () => {
+  const { execute, onDurable, turn, writer } = createFixture();
+  writer.recordThrough(1);
+  expect(turn(0)).toEqual([]);
+  execute();
+  expect([turn(0), writer.recordedThrough]).toEqual([[1], 0]);
+  for (const run of onDurable) run();
+  expect(writer.recordedThrough).toBe(1);
+});
+
+test('writes no record on probation, not even on request or at a close', () => {
+  const { execute, probation, turn, writer, written } = createFixture();
+  probation.isActive = true;
+  execute();
+  writer.recordThrough(1);
+  expect(turn(0, decidedThrough)).toEqual([]);
+  writer.close(undefined);
+  expect(written).toEqual([]);
+  probation.isActive = false;
+  expect(turn(0)).toEqual([1]);
 });
 
 test.each([

@@ -3,41 +3,57 @@
  * A start replays the slots up to the last `decided-through` record, so the two kinds of record are
  * written together if possible, which also saves a write.
  *
- * No result waits for its record, because that would add a second write to every command. A crash
- * can therefore leave the last slots unrecorded. A normal close records them all.
+ * While the members' runtimes are equal, no result waits for its record, because that would add a
+ * second write to every command. A crash can therefore leave the last slots unrecorded. A normal
+ * close records them all.
  */
 import type { Application } from '../boundary.ts';
+import { hasNoSlots } from '../codec/recorded-outcomes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
 import { recordIntervalMsMin, recordIntervalOf } from '../paxos/learning/decided-through-writer.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
-import type { LogRecord } from '../paxos/log-record.ts';
+import type { LogRecord, OutcomesRecord } from '../paxos/log-record.ts';
 import type { Protocol } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { GroupCommit } from './group-commit.ts';
+import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import type { Persist } from './space/append-queue.ts';
 import type { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
 
 interface OutcomeWriterDeps {
-  readonly application: Pick<Application, 'hasOutcomes' | 'progress' | 'takeOutcomes'>;
+  readonly application: Pick<
+    Application,
+    'hasOutcomes' | 'outcomesThrough' | 'progress' | 'requestOutcomes' | 'takeOutcomes'
+  >;
+  readonly inbox: Pick<Inbox, 'scheduleTurn'>;
+  readonly probation: { readonly isActive: boolean };
   readonly clock: Clock;
   readonly timings: Timings;
   readonly links?: Pick<LinkView, 'delays'>;
   readonly log: Pick<LogStore, 'info'>;
   readonly lifecycle: Pick<Lifecycle, 'isRolledBack' | 'protocol'>;
   readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
-  readonly groupCommit: Pick<GroupCommit, 'add'>;
+  readonly groupCommit: Pick<GroupCommit, 'add' | 'whenDurable'>;
   readonly persist: Persist;
 }
 
 /** How many heartbeat intervals a closing follower waits to learn the fate of its last votes. */
 const closeWaitHeartbeats = 2;
+/** Several minutes of records. Beyond that, the oldest are dropped. */
+const deferredRecordsMax = 4_096;
 
 export class OutcomeWriter {
   readonly #deps: OutcomeWriterDeps;
+  /** The records that wait for the end of a probation, or for disk space. */
+  #deferred: OutcomesRecord[] = [];
+  #wantedThrough: Slot = 0;
+  #flushedThrough: Slot = 0;
+  /** The outcomes up to this slot are durable. It advances only for `recordThrough`. */
+  recordedThrough: Slot = 0;
   #hasDecisionRecord = false;
   #writtenAtMs = -Infinity;
   /**
@@ -84,9 +100,45 @@ export class OutcomeWriter {
     });
   }
 
+  /** Has the outcomes up to `slot` written in the turns in which they become known. */
+  recordThrough(slot: Slot): void {
+    if (slot <= this.#wantedThrough) return;
+    this.#wantedThrough = slot;
+    this.#deps.application.requestOutcomes?.(slot);
+  }
+
+  #flushWanted(): void {
+    const { application, groupCommit, inbox, probation } = this.#deps;
+    const through = application.outcomesThrough;
+    if (through <= this.#flushedThrough || probation.isActive) return;
+    this.#flushedThrough = through;
+    // Even a full log takes these few records, because reads wait for them.
+    for (const record of this.#takeRecords()) groupCommit.add([record], []);
+    groupCommit.whenDurable(() => {
+      this.recordedThrough = through;
+      inbox.scheduleTurn();
+    });
+  }
+
+  #takeRecords(): readonly OutcomesRecord[] {
+    const records = this.#deps.application.takeOutcomes();
+    return this.#deferred.length === 0 ? records : [...this.#deferred.splice(0), ...records];
+  }
+
+  /** Returns the records that may be written now, and defers the others. */
+  #takeWritable(): readonly OutcomesRecord[] {
+    const { disk, probation } = this.#deps;
+    const records = this.#takeRecords();
+    // The reserve of a log that is almost full is for the writes that free space.
+    if (!disk.isLow && !probation.isActive) return records;
+    const isWritable = (record: OutcomesRecord): boolean => !disk.isLow && hasNoSlots(record);
+    this.#deferred = records.filter((record) => !isWritable(record)).slice(-deferredRecordsMax);
+    return records.filter(isWritable);
+  }
+
   /** Call before the turn's records are flushed. */
   onTurnEnd(protocol: Protocol | undefined, isTick: boolean): void {
-    const { application, clock, disk, groupCommit } = this.#deps;
+    const { application, clock, groupCommit } = this.#deps;
     const hasDecisionRecord = this.#hasDecisionRecord;
     this.#hasDecisionRecord = false;
     if (this.#closing !== undefined) {
@@ -94,6 +146,7 @@ export class OutcomeWriter {
       const isDone = application.progress.executedThrough >= through;
       if (isDone || clock.nowMs() >= untilMs) resolve();
     }
+    if (this.#wantedThrough > this.#flushedThrough && protocol !== undefined) this.#flushWanted();
     // A deadline can wait for the next tick, unless it is that of the replay's records.
     if (!hasDecisionRecord && !isTick && this.#pendingSinceMs !== -Infinity) return;
     if (!application.hasOutcomes) this.#pendingSinceMs = undefined;
@@ -107,8 +160,7 @@ export class OutcomeWriter {
     if (!isDue) return;
     this.#writtenAtMs = nowMs;
     this.#pendingSinceMs = undefined;
-    // Drop the records if the log is almost full. The reserve is for the writes that free space.
-    for (const record of application.takeOutcomes()) if (!disk.isLow) groupCommit.add([record], []);
+    for (const record of this.#takeWritable()) groupCommit.add([record], []);
   }
 
   /**
@@ -116,10 +168,10 @@ export class OutcomeWriter {
    * of the state machine, which an operator may answer by skipping the wrong slot.
    */
   close(failure: RslError | undefined): void {
-    const { application, disk, lifecycle, persist } = this.#deps;
+    const { disk, lifecycle, persist } = this.#deps;
     this.#closing?.resolve();
     if (failure !== undefined && failure.code !== 'RSL_STATE_MACHINE_FAILED') return;
     if (disk.isLow || lifecycle.isRolledBack) return;
-    for (const record of application.takeOutcomes()) persist(record, () => {});
+    for (const record of this.#takeWritable()) persist(record, () => {});
   }
 }

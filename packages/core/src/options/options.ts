@@ -36,6 +36,7 @@ import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
+import { describeRuntime } from '../system/runtime-text.ts';
 import {
   allowsInternalOptions,
   checkOptionNames,
@@ -63,6 +64,8 @@ export interface Installed extends InstalledParts {
   readonly releases?: Pick<Releases, 'available' | 'own'> | undefined;
   /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
+  /** The same, with the libraries; see `describeRuntime`. */
+  readonly runtime: string;
 }
 
 /** The highest values of the group's settings that a replica agrees to. */
@@ -206,6 +209,7 @@ function resolveInstalled<C, R>(options: ReplicaOptions<C, R>): Installed {
     hasSnapshots: options.snapshots !== undefined,
     hasConfigChange: options.configChange !== undefined,
     jsRuntime: jsRuntime.describe(),
+    runtime: describeRuntime(options.stateMachine.runtimeParts),
   };
 }
 

@@ -13,7 +13,9 @@ export interface Alarm {
    *   machine sees) follows one of the slower clocks.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `options-differ`: only one of `member` and this replica has `snapshots` or `configChange`.
-   * - `locales-differ`: `member` has another time zone or locale than this replica.
+   * - `locales-differ`: `member` has another time zone or locale than this replica, so answers
+   *   wait until a quorum has recorded the same results.
+   * - `runtimes-differ`: the same for another version of Node or a library, or another processor.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    *   Or a peer still has a group that was deleted here.
@@ -51,6 +53,7 @@ export interface Alarm {
     | 'time-ahead'
     | 'options-differ'
     | 'locales-differ'
+    | 'runtimes-differ'
     | 'other-group'
     | 'not-admitted'
     | 'needs-renewal'

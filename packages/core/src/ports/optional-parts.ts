@@ -80,6 +80,12 @@ export interface WrapperContext {
    * missing, the call asks the peers for it, so call this on ticks and only while it matters.
    */
   readonly pollUnfitness: (id: ReplicaId) => Unfitness | undefined;
+  /**
+   * Returns the replicas that have yet to confirm the results of earlier slots, before the group
+   * may move to `nextVoters`. There are none unless runtimes have differed. The call may pause
+   * commands, so call it on ticks, and only while nothing else keeps a stop from being proposed.
+   */
+  readonly pollUnconfirmed?: (nextVoters: readonly ReplicaId[]) => readonly ReplicaId[];
   /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**

@@ -180,6 +180,12 @@ export interface StateMachine {
    */
   readonly watchdog?: SlotWatchdog | undefined;
   /**
+   * Names the libraries that results can depend on, such as `SQLite 3.50.4`. While they differ
+   * between the voters, an answer waits until a quorum has recorded the same outcome. Read before
+   * `open`, and must not change.
+   */
+  readonly runtimeParts?: readonly string[] | undefined;
+  /**
    * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
    * it if one command can hold several, so that the metric counts each of them.
    */

@@ -22,6 +22,8 @@ const stateQueued = 1;
 const stateSent = 2;
 /** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
 const stateResend = 3;
+/** Executed, and never sent again. Its result waits in `HeldResults`. */
+const stateHeld = 4;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
@@ -250,16 +252,25 @@ export class PendingCommands {
     if (this.#cursor === from) this.#cursor = to;
   }
 
+  /** Marks the pending ones of `count` executed commands as held, or else as sent again. */
+  setHeld(first: number, count: number, isHeld: boolean): void {
+    for (let s = first; s < first + count; s += 1) {
+      if (this.isQueued(s)) this.markSent(s, s + 1);
+      if (this.isPending(s))
+        this.ring.states[this.ring.indexOf(s)] = isHeld ? stateHeld : stateSent;
+    }
+  }
+
   /** Replaces the bytes of a queued command. */
   replace(sequence: number, command: Uint8Array): void {
     this.#bytes += command.length - this.ring.byteLengthAt(this.ring.indexOf(sequence));
     this.ring.replace(sequence, command);
   }
 
-  /** Returns the sequences of the pending commands, in order. */
+  /** Returns the sequences of the pending commands that are not held, in order. */
   listSequences(): number[] {
     const all = Array.from({ length: this.#tail - this.#head }, (_, i) => this.#head + i);
-    return all.filter((s) => this.isPending(s));
+    return all.filter((s) => this.isPending(s) && this.#stateOf(s) !== stateHeld);
   }
 
   /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */

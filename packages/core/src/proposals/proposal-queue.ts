@@ -28,6 +28,7 @@ import { CallWindow } from './call-window.ts';
 import type { CommandCosts } from './command-costs.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
+import { HeldResults } from './held-results.ts';
 import { InFlight } from './in-flight.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { type Call, controlMarker, type ProposalTag } from './proposal-ring.ts';
@@ -56,6 +57,7 @@ const probeAfterMs = 1_000;
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
+  readonly held: HeldResults;
   readonly renewer: SessionRenewer;
   /** When one of these commands last executed. */
   executedAtMs = -Infinity;
@@ -80,6 +82,7 @@ export class ProposalQueue {
     this.#options = options;
     this.runId = options.runId;
     this.pending = new PendingCommands(options);
+    this.held = new HeldResults(this.pending);
     this.renewer = new SessionRenewer(this.pending, options);
     this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
     this.roundTripMs = 0;
@@ -346,6 +349,7 @@ export class ProposalQueue {
     const { pending } = this;
     this.#sent = new SentBallots();
     this.#restartWindow();
+    this.held.discard();
     pending.resendSessionCommands();
     pending.rejectEach((mayExecute, sequence) =>
       mayExecute && pending.ring.callOf(sequence).session === undefined

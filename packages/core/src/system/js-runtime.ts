@@ -20,6 +20,12 @@ export const jsRuntime = {
     return `${name} on ${process.platform}-${process.arch} with ${describeLocale()}`;
   },
 
+  /** Names the data behind `Intl` and `Date`, which a build of Node may take from the system. */
+  listLibraries(): string[] {
+    const { icu = 'none', tz = 'unknown' } = process.versions;
+    return [`ICU ${icu}`, `time-zone data ${tz}`];
+  },
+
   /**
    * Throws RSL_UNSUPPORTED_ENVIRONMENT under Node's permission model. A store calls this before it
    * touches a file.

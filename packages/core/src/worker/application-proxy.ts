@@ -28,6 +28,8 @@ import type { RingReader, RingWriter } from './ring.ts';
 import { serializeError } from './serialized-error.ts';
 import { StagedSubBatches } from './staged-sub-batches.ts';
 import {
+  type AgreementMessage,
+  type OutcomesMessage,
   cancelReadRecordKind,
   checksumsRecordKind,
   type EngineEvent,
@@ -49,6 +51,7 @@ export interface ApplicationProxyOptions {
   readonly slotRing: RingWriter;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
+  readonly sendAgreement: (message: AgreementMessage) => void;
   readonly hasSnapshots: boolean;
   readonly sendToService: (effect: ServiceEffect) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -82,6 +85,11 @@ export class ApplicationProxy implements Application {
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
   #outcomes: OutcomesRecord[] = [];
+  outcomesThrough: Slot = 0;
+  /** The slots through which outcomes are wanted, and have been requested from the application. */
+  readonly #outcomeRequests = { wanted: 0, sent: 0 };
+  holdsAnswers = false;
+  awaitedSlot: Slot = 0;
   /** The last slot that was passed to `execute`, or that the application's state includes. */
   #sentThrough: Slot = 0;
   /** The record of that slot, until the ring has room for it. */
@@ -143,7 +151,14 @@ export class ApplicationProxy implements Application {
     );
     this.#sentThrough = slot;
     const [peersExecutedThrough, skips] = [this.#peersExecutedThrough, this.#newSkips.splice(0)];
-    this.#unsentRecord = encodeSlotRecord({ slot, live, value, peersExecutedThrough, skips });
+    this.#unsentRecord = encodeSlotRecord({
+      slot,
+      live,
+      isHeld: this.holdsAnswers,
+      value,
+      peersExecutedThrough,
+      skips,
+    });
     this.flushSlots();
   }
 
@@ -162,8 +177,28 @@ export class ApplicationProxy implements Application {
     else if (slotRing.tryWrite(slotRecordKind, this.#unsentRecord)) this.#unsentRecord = undefined;
   }
 
-  addOutcomes(records: readonly OutcomesRecord[]): void {
+  addOutcomes({ awaitedSlot, records, through }: OutcomesMessage): void {
     this.#outcomes.push(...records);
+    this.outcomesThrough = through;
+    this.awaitedSlot = awaitedSlot;
+    this.requestOutcomes(this.#outcomeRequests.wanted);
+  }
+
+  /** Keeps one request outstanding, so that none pile up while the application is blocked. */
+  requestOutcomes(through: Slot): void {
+    const requests = this.#outcomeRequests;
+    requests.wanted = through;
+    if (through <= this.outcomesThrough || requests.sent > this.outcomesThrough) return;
+    requests.sent = through;
+    this.#options.sendAgreement({ kind: 'request-outcomes', through });
+  }
+
+  releaseAnswers(through: Slot): void {
+    this.#options.sendAgreement({ kind: 'release-answers', through });
+  }
+
+  endProbation(): void {
+    this.#options.sendAgreement({ kind: 'end-probation' });
   }
 
   get hasOutcomes(): boolean {

@@ -77,7 +77,14 @@ function createFixture() {
   const decide = (slot: number, value = noOp): boolean =>
     slots.tryWrite(
       slotRecordKind,
-      encodeSlotRecord({ slot, live: true, peersExecutedThrough: 0, skips: [], value }),
+      encodeSlotRecord({
+        slot,
+        live: true,
+        isHeld: false,
+        peersExecutedThrough: 0,
+        skips: [],
+        value,
+      }),
     );
   const deliverEvents = (
     engineEvents: Extract<MessageFromEngine, { kind: 'events' }>['events'],

@@ -84,6 +84,9 @@ export class EngineProxy implements Engine {
   #isWakeScheduled = false;
   #wasTracing = false;
   #outcomesSentAtMs = -Infinity;
+  /** What the last `outcomes` message said. */
+  #sentOutcomes = { through: 0, awaitedSlot: 0 };
+  #outcomesWantedThrough = 0;
   #sentCondition: { readonly condition?: object; readonly atMs: number } = { atMs: -Infinity };
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
@@ -217,6 +220,14 @@ export class EngineProxy implements Engine {
       case 'reads-ready':
         for (const read of message.reads) this.#options.application.onReadReady(read);
         return;
+      case 'release-answers':
+        if (this.#stopped === undefined) this.#options.application.releaseAnswers(message.through);
+        return;
+      case 'request-outcomes':
+        this.#outcomesWantedThrough = message.through;
+        return this.#executeSlotsAndSendCommands();
+      case 'end-probation':
+        return this.#options.application.endProbation();
       case 'snapshot-request':
       case 'change-notification':
         return this.#sendToService(message);
@@ -302,14 +313,29 @@ export class EngineProxy implements Engine {
     const { application, clock, send } = this.#options;
     this.#outcomesSentAtMs = clock.nowMs();
     const records = application.takeOutcomes();
-    if (records.length > 0) send({ kind: 'outcomes', records });
+    const { awaitedSlot, outcomesThrough: through } = application;
+    this.#sentOutcomes = { through, awaitedSlot };
+    send({ kind: 'outcomes', records, through, awaitedSlot });
+  }
+
+  /** True if an answer, here or on a peer, may be waiting for what `#sendOutcomes` would send. */
+  get #areOutcomesUrgent(): boolean {
+    const [{ application }, sent] = [this.#options, this.#sentOutcomes];
+    if (application.progress.isVerifyingReplay) return false;
+    if (application.awaitedSlot > sent.awaitedSlot) return true;
+    const isWanted = application.holdsAnswers || this.#outcomesWantedThrough > sent.through;
+    return isWanted && application.outcomesThrough > sent.through;
   }
 
   #executeSlotsAndSendCommands(): void {
     if (this.#stopped !== undefined) return;
     try {
       this.#executeSlots();
-      if (this.#stopped === undefined) this.#commandFeed.pump();
+      if (this.#stopped !== undefined) return;
+      const isUrgent = this.#areOutcomesUrgent;
+      if (isUrgent) this.#commandFeed.scheduleChecksums();
+      this.#commandFeed.pump();
+      if (isUrgent) this.#sendOutcomes();
     } catch (error) {
       this.fail(error);
     }
@@ -342,11 +368,12 @@ export class EngineProxy implements Engine {
   #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
-      const { slot, live, value, peersExecutedThrough, skips } = decodeSlotRecord(bytes);
+      const { slot, live, isHeld, value, peersExecutedThrough, skips } = decodeSlotRecord(bytes);
       for (const skipped of skips) application.onSkipAgreed(skipped);
       application.onPeerExecuted(peersExecutedThrough);
       // A snapshot that was loaded while this slot waited in the ring may already include the slot.
       if (slot <= application.progress.executedThrough) return;
+      application.holdsAnswers = isHeld;
       application.execute(slot, value, live);
     };
     // While a snapshot is being loaded, slots stay in the ring.

@@ -37,6 +37,7 @@ import {
   type EngineStartupData,
   type MessageFromEngine,
   type MessageToEngine,
+  type OutcomesMessage,
   wakeMessage,
 } from './messages.ts';
 
@@ -108,6 +109,7 @@ export class EngineWorker {
         this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
+      sendAgreement: send,
       hasSnapshots: data.installed.hasSnapshots,
       sendToService: send,
       onSnapshotInstalled: (slot) => send({ kind: 'snapshot-installed', slot }),
@@ -162,7 +164,7 @@ export class EngineWorker {
       case 'run':
         return this.#startEngine();
       case 'outcomes':
-        return this.#application.addOutcomes(request.records);
+        return this.#onOutcomes(request);
       case 'set-initial-state':
         return this.#engine?.groupCreator.setInitialState(request.initialState);
       case 'set-membership':
@@ -200,6 +202,14 @@ export class EngineWorker {
       default:
         return unreachable(request);
     }
+  }
+
+  #onOutcomes(message: OutcomesMessage): void {
+    this.#application.addOutcomes(message);
+    if (!this.#isRunning) return;
+    // The checksums of the same slots are in the ring.
+    this.#application.drainRing();
+    this.#engine?.wake();
   }
 
   #sendChecksum(slot: Slot): void {

@@ -78,6 +78,19 @@ export type EngineEvent =
       readonly message: string;
     };
 
+/** The calls of `releaseAnswers`, `requestOutcomes` and `endProbation`; see `Application`. */
+export type AgreementMessage =
+  | { readonly kind: 'release-answers' | 'request-outcomes'; readonly through: Slot }
+  | { readonly kind: 'end-probation' };
+
+export interface OutcomesMessage {
+  readonly kind: 'outcomes';
+  readonly records: readonly OutcomesRecord[];
+  /** See `Application.outcomesThrough` and `Application.awaitedSlot`. */
+  readonly through: Slot;
+  readonly awaitedSlot: Slot;
+}
+
 /** Messages from the engine to the application. Decided slots use the ring buffer instead. */
 export type MessageFromEngine =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
@@ -96,6 +109,7 @@ export type MessageFromEngine =
   /** The engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
+  | AgreementMessage
   | ServiceEffect
   /** The snapshot at `slot` is loaded, and the engine continues from the next slot. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot }
@@ -120,7 +134,7 @@ export type MessageToEngine =
   | { readonly kind: 'start'; readonly executedThrough: Slot }
   /** Answers `replayed`: the engine may connect to its peers. */
   | { readonly kind: 'run' }
-  | { readonly kind: 'outcomes'; readonly records: readonly OutcomesRecord[] }
+  | OutcomesMessage
   /** Sent before `start` to compare the state machine's stored state with the log. */
   | { readonly kind: 'read-checksum'; readonly slot: Slot }
   /** Sent before `start` with the last slot in the restored state, before any log replay. */

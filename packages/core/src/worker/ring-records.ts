@@ -15,11 +15,15 @@ import type { Value } from '../paxos/value.ts';
 import type { ExecutionProgress } from '../boundary.ts';
 
 const bytesPerNumber = 8;
+const liveFlag = 1;
+const heldFlag = 2;
 
 export interface SlotRecord {
   readonly slot: Slot;
   /** False if the slot is being replayed from the log at startup. */
   readonly live: boolean;
+  /** See `Application.holdsAnswers`. */
+  readonly isHeld: boolean;
   readonly value: Value;
   /** See `Application.onPeerExecuted`. */
   readonly peersExecutedThrough: Slot;
@@ -29,19 +33,21 @@ export interface SlotRecord {
 
 /** Returns the buffers that make up the record. The value's bytes are not copied. */
 export function encodeSlotRecord(record: SlotRecord): readonly Uint8Array[] {
-  const { live, peersExecutedThrough, skips, slot, value } = record;
-  const header = [slot, value.checksum, live ? 1 : 0, peersExecutedThrough, skips.length];
+  const { isHeld, live, peersExecutedThrough, skips, slot, value } = record;
+  const flags = (live ? liveFlag : 0) | (isHeld ? heldFlag : 0);
+  const header = [slot, value.checksum, flags, peersExecutedThrough, skips.length];
   return [encodeNumbers(header.concat(skips)), value.bytes];
 }
 
 export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
-  const [slot = 0, checksum = 0, live, peersExecutedThrough = 0, count = 0] = decodeNumbers(
+  const [slot = 0, checksum = 0, flags = 0, peersExecutedThrough = 0, count = 0] = decodeNumbers(
     bytes,
     5,
   );
   const skips = count === 0 ? [] : [...decodeNumbers(bytes, 5 + count)].slice(5);
   const value = { bytes: copyBytes(bytes, (5 + count) * bytesPerNumber), checksum };
-  return { slot, live: live === 1, value, peersExecutedThrough, skips };
+  const [live, isHeld] = [(flags & liveFlag) !== 0, (flags & heldFlag) !== 0];
+  return { slot, live, isHeld, value, peersExecutedThrough, skips };
 }
 
 const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => [

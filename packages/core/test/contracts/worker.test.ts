@@ -61,6 +61,7 @@ function createProxy(memory = allocateRing(4_096)): ApplicationProxy {
     releasedBytes: new SharedArrayBuffer(4),
     slotRing: new RingWriter(allocateRing(4_096), noop),
     onEvent: noop,
+    sendAgreement: () => {},
     onReadsReady: noop,
     hasSnapshots: false,
     sendToService: noop,

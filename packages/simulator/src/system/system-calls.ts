@@ -160,6 +160,7 @@ const fixedReplacements: readonly Replacements[] = [
     owner: jsRuntime,
     calls: {
       describe: () => 'the simulator',
+      listLibraries: () => [],
       checkCanSyncFiles() {},
       workerEntryOf: (_, file: URL) => file,
     },

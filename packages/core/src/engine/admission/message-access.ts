@@ -68,6 +68,8 @@ const accessByKind: Readonly<Record<MessageKind | EngineMessageKind, MessageAcce
   // Status polls.
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
+  'confirm-request': { from: readers, to: readers },
+  'confirm-reply': { from: readers, to: readers },
   'report-request': membersToReaders,
   'report-reply': { from: readers, to: members },
 

@@ -26,6 +26,7 @@ interface DivergenceMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
   readonly checksumDetector: DivergenceDetector<ChecksumHistory>;
   readonly ownDigests: DigestHistory;
+  readonly probation?: { readonly advice: string | undefined };
   readonly record: DivergenceRecord;
   readonly rollbackDetector: Pick<RollbackDetector, 'isCheckComplete'>;
 }
@@ -218,8 +219,10 @@ export class DivergenceMonitor implements Component {
       const other = this.#deps.poller.lastReplyOf(id)?.jsRuntime ?? own;
       return other === own ? [] : `replica ${id} on ${other}`;
     });
-    if (others.length === 0) return undefined;
-    return `This replica runs on ${own}, but ${others.join(' and ')}`;
+    const advice = this.#deps.probation?.advice;
+    if (others.length === 0) return advice;
+    const runtimes = `This replica runs on ${own}, but ${others.join(' and ')}`;
+    return advice === undefined ? runtimes : `${advice}. ${runtimes}`;
   }
 
   /** Raises one alarm for each member that differs from a quorum. */

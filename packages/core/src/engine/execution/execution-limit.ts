@@ -51,6 +51,10 @@ export class ExecutionLimit implements Component {
     this.#earlierRuns = boundAtStartup(deps);
   }
 
+  get admittedThrough(): Slot {
+    return this.#admittedThrough;
+  }
+
   get #allRuns(): Bound {
     if (this.#earlierRuns === 'unknown') return 'unknown';
     const { executedThrough } = this.#deps.application.progress;

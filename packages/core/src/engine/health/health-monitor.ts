@@ -11,6 +11,7 @@ import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/li
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Unfitness } from '../../ports/optional-parts.ts';
+import type { Agreement } from '../agreement/agreement.ts';
 import type { Component } from '../component.ts';
 import type { EngineContext } from '../engine-context.ts';
 import { explainMissingLeader } from '../leadership/election-report.ts';
@@ -38,6 +39,7 @@ const renewalText = 'runs with another log, and does not vote until it is renewe
 
 interface HealthMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
+  readonly agreement: Pick<Agreement, 'runtimesDiffer' | 'status'>;
   readonly responder: StatusResponder;
   readonly releases: ReleaseMonitor;
 }
@@ -307,6 +309,7 @@ export class HealthMonitor implements Component {
     return judgeHealth({
       noLeaderReason: id === undefined ? explainMissingLeader(members.map(electionOf)) : undefined,
       members: facts,
+      runtimesDiffer: this.#deps.agreement.runtimesDiffer,
       leader: id && lateMembers ? { id, lateMembers } : undefined,
     });
   }
@@ -325,7 +328,7 @@ export class HealthMonitor implements Component {
   }
 
   #factsOf({ id, role }: Pick<Member, 'id' | 'role'>, sinceMs: number | undefined): MemberFacts {
-    const { responder, timings } = this.#deps;
+    const { agreement, poller, responder, self, timings } = this.#deps;
     const { canLead = false, withholdsVotesFrom = [] } = responder.electionStatusOf(id) ?? {};
     const isVoter = role === 'voter';
     const report = this.#reportOf(id, sinceMs);
@@ -346,6 +349,8 @@ export class HealthMonitor implements Component {
     const facts = { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
     return Object.assign(facts, {
       condition: evidence,
+      standing: (id === self ? agreement.status : poller.contactWith(id)?.reply.agreement)
+        ?.standing,
       isExecutionBehind: this.#isExecutionBehind(id),
     });
   }

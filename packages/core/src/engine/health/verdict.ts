@@ -1,5 +1,6 @@
 /** Judges the health of a group from the evidence that its members report. Pure. */
 import type { GroupHealth, MemberHealth } from '../../api/health.ts';
+import type { Standing } from '../../codec/agreement-codec.ts';
 import type { Condition } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 
@@ -22,6 +23,7 @@ export interface MemberFacts {
   readonly missingRelease?: string | undefined;
   /** True if it has yet to execute slots that were decided `executionLagMsMax` ago. */
   readonly isExecutionBehind?: boolean;
+  readonly standing?: Standing | undefined;
   /** The members to which it has delivered a full-size packet. */
   readonly reaches: readonly ReplicaId[];
   readonly withholdsVotesFrom: readonly ReplicaId[];
@@ -35,6 +37,8 @@ export interface GroupFacts {
     | undefined;
   /** Set if the election settings keep every connected voter from leading. */
   readonly noLeaderReason?: string | undefined;
+  /** True while the voters' runtimes differ, so that answers need a quorum that executes. */
+  readonly runtimesDiffer?: boolean;
 }
 
 /** Says why `a` cannot work with `b`, if it cannot. */
@@ -71,6 +75,25 @@ function impairmentOf(member: MemberFacts): string | undefined {
   return isExecutionBehind ? `executes over ${executionLagMsMax / 1_000} s behind` : undefined;
 }
 
+/**
+ * Says why no member should stop now. The stopped member could be the only one that knows which
+ * results were acknowledged. A member that lacks its release can only be helped by more restarts.
+ */
+function unsettledProblemOf({
+  isVoter,
+  missingRelease,
+  standing,
+}: MemberFacts): string | undefined {
+  if (!isVoter || missingRelease) return undefined;
+  if (standing === 'disputed') return 'has other results than a member, and no quorum has decided';
+  if (standing !== 'probation') return undefined;
+  return 'may have changed its runtime, and has yet to compare its results with the voters';
+}
+
+/** True if a quorum of `voting` can confirm results. A deploy must be able to pass its release. */
+const canConfirm = (voting: readonly MemberFacts[], quorumSize: number): boolean =>
+  voting.filter((member) => member.missingRelease || !impairmentOf(member)).length >= quorumSize;
+
 /** How many of `voting` may fail, whichever they are. Negative if they cannot work as they are. */
 function marginOf(voting: readonly MemberFacts[], quorumSize: number): number {
   const linked = fullyLinked(voting);
@@ -93,15 +116,21 @@ export function judgeHealth(facts: GroupFacts): GroupHealth {
   const outage = findOutage(facts, voting, quorumSize);
   const isAvailable = outage === undefined;
   const margin = marginOf(voting, quorumSize);
+  const isSettled = !members.some((member) => !member.obstacle && unsettledProblemOf(member));
   const judged = members.map((member): MemberHealth => {
     const isVoting = voting.includes(member);
     const others = voting.filter((other) => other !== member);
     const linkProblems = isVoting ? others.map((other) => linkProblemOf(member, other)) : [];
+    const keepsAnswers = isSettled && (!facts.runtimesDiffer || canConfirm(others, quorumSize));
     return {
       id: member.id,
       isVoting,
-      canStop: isAvailable && (margin > 0 || marginOf(others, quorumSize) >= 0),
-      problem: obstacleOf(member) ?? linkProblems.find(Boolean) ?? impairmentOf(member),
+      canStop: isAvailable && keepsAnswers && (margin > 0 || marginOf(others, quorumSize) >= 0),
+      problem:
+        obstacleOf(member) ??
+        linkProblems.find(Boolean) ??
+        impairmentOf(member) ??
+        unsettledProblemOf(member),
       alarms: (member.condition?.alarms ?? []) as MemberHealth['alarms'],
     };
   });

@@ -1,6 +1,6 @@
 /**
- * Compares the versions, limits, optional parts and locales of the members. Derives the
- * settings that the whole group can run with, and detects if this replica is incompatible.
+ * Compares the versions, limits and optional parts of the members. Derives the settings
+ * that the whole group can run with, and detects if this replica is incompatible.
  */
 import {
   type GroupSettings,
@@ -14,7 +14,6 @@ import { type GroupId, type Membership, noGroup, type ReplicaId } from '../../pa
 import type { Slot } from '../../paxos/slot.ts';
 import type { Alarm } from '../../ports/alarm.ts';
 import type { PeerIdentity } from '../../ports/transport.ts';
-import { localeIn } from '../../system/js-runtime.ts';
 import type { Component } from '../component.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { StatusPoller } from './status-poller.ts';
@@ -208,23 +207,9 @@ export class Compatibility implements Component {
     this.#updateAlarms();
   }
 
-  #localeAlarms(): Alarm[] {
-    const { poller, installed, tracker } = this.#deps;
-    const own = localeIn(installed.jsRuntime);
-    return tracker.membership.members.flatMap(({ id: member }): Alarm[] => {
-      const other = localeIn(poller.lastReplyOf(member)?.jsRuntime ?? '') ?? own;
-      if (other === own) return [];
-      const message =
-        `member ${member} has ${other}, but this replica has ${own}. A command that uses local ` +
-        'time or formats text would make them diverge; restart the member that is the exception ' +
-        'with the TZ and LC_ALL of the others';
-      return [{ kind: 'locales-differ', member, message }];
-    });
-  }
-
   #updateAlarms(): void {
     const { membership } = this.#deps.tracker;
-    const alarms = this.#localeAlarms();
+    const alarms: Alarm[] = [];
     const describe = (capabilities: Capabilities): string =>
       `[${parts.flatMap(([option, has]) => (capabilities[has] ? option : [])).join(', ')}]`;
     const local = describe(this.local);

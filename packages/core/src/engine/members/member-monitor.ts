@@ -4,6 +4,7 @@
  */
 import type { StatusReply } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Agreement } from '../agreement/agreement.ts';
 import type { Component } from '../component.ts';
 import type { DivergenceMonitor } from '../divergence/divergence-monitor.ts';
 import type { RepairMonitor } from '../divergence/repair.ts';
@@ -18,6 +19,7 @@ import type { StatusPoller } from './status-poller.ts';
 
 interface MemberMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
+  readonly agreement: Pick<Agreement, 'distrusts' | 'onStatusReply'>;
   readonly clocks: ClockMonitor;
   readonly compatibility: Compatibility;
   readonly divergence: DivergenceMonitor;
@@ -58,12 +60,14 @@ export class MemberMonitor implements Component {
     this.#deps.skipAgreement.onReply(from, reply);
     this.#deps.application.onPeerExecuted(reply.executedThrough);
     compatibility.update();
+    this.#deps.agreement.onStatusReply(from, reply);
     if (!peers.isMember(from)) return;
     logSpace.onMemberReply(from, reply);
     clocks.onMemberReply(from, reply);
     if (!compatibility.tryAccept(reply)) return;
     releases.onMemberReply(reply);
-    divergence.onMemberReply(from, reply);
+    const isDistrusted = this.#deps.agreement.distrusts(reply);
+    divergence.onMemberReply(from, isDistrusted ? { ...reply, checksums: undefined } : reply);
     this.#deps.repair.onMemberReply(from, reply);
   }
 }

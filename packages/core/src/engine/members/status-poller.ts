@@ -18,6 +18,7 @@ import { readWallMs } from './quorum-clock.ts';
 interface StatusPollerDeps extends EngineContext {
   readonly checksumDetector: DivergenceDetector<ChecksumHistory>;
   readonly ownDigests: DigestHistory;
+  readonly probation: { readonly hasChangedRuntime: boolean };
   readonly heapRelay: Pick<HeapRelay, 'ownReport'>;
 }
 
@@ -198,7 +199,8 @@ export class StatusPoller implements Component {
       checksumsThrough: known?.through ?? 0,
       heap: heapRelay.ownReport,
       wantsNewEvidence,
-      digests: ownDigests.isUnused ? undefined : ownDigests,
+      digests:
+        ownDigests.isUnused || this.#deps.probation.hasChangedRuntime ? undefined : ownDigests,
     });
   }
 

@@ -2,6 +2,8 @@
 import type { Evidence, StatusRequest } from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Agreement } from '../agreement/agreement.ts';
+import type { Probation } from '../agreement/probation.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { ExecutionLimit } from '../execution/execution-limit.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
@@ -13,6 +15,8 @@ import type { StatusPoller } from './status-poller.ts';
 
 interface StatusResponderDeps extends EngineContext {
   readonly poller: StatusPoller;
+  readonly agreement: Pick<Agreement, 'status'>;
+  readonly probation: Pick<Probation, 'hasChangedRuntime'>;
   readonly compatibility: Compatibility;
   readonly releases: ReleaseMonitor;
   readonly executionLimit: Pick<ExecutionLimit, 'lastSlot'>;
@@ -43,6 +47,8 @@ export class StatusResponder {
     const { application, clock, compatibility, disk, log, releases, runId } = this.#deps;
     const { executionLimit, send, skipAgreement, installed, tracker, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
+    // An earlier RSL version would count the checksums of a replica on probation toward a verdict.
+    const isWithheld = this.#deps.probation.hasChangedRuntime;
     send(to, {
       kind: 'status-reply',
       ...compatibility.local,
@@ -56,11 +62,12 @@ export class StatusResponder {
       isLogFull: disk.isLow,
       votePayload: userData.votePayload,
       election: tracker.hasMemberId(to) ? this.ownElectionStatus : undefined,
-      checksums: checksums.through === checksumsThrough ? undefined : checksums,
+      checksums: isWithheld || checksums.through === checksumsThrough ? undefined : checksums,
       evidence,
       jsRuntime: installed.jsRuntime,
       lastSlot: executionLimit.lastSlot,
       skips: skipAgreement.reports,
+      agreement: this.#deps.agreement.status,
     });
   }
 }

@@ -19,7 +19,9 @@ test.each([
   await cluster.stop(3);
   change();
   await cluster.start(3);
-  const message = expect.stringMatching(`member 3 has .*${setting}.*but .* time zone UTC`);
+  const message = expect.stringMatching(
+    `member 3 has .*${setting}.*but .* has (time zone UTC|locale en).* wait`,
+  );
   await expect.poll(() => alarmsOf(1)).toEqual([{ kind: 'locales-differ', member: 3, message }]);
   await expect.poll(() => alarmsOf(3).map(({ member }) => member)).toEqual([1, 2]);
 

@@ -1,0 +1,72 @@
+/**
+ * Serves the peers that wait for a slot to be confirmed. It has this replica execute and record the
+ * slot without the usual delays, and reports each step of progress up to there.
+ */
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
+import type { OutcomeWriter } from '../outcome-writer.ts';
+import type { Probation } from './probation.ts';
+
+interface ConfirmResponderDeps extends EngineContext {
+  readonly outcomeWriter: Pick<OutcomeWriter, 'recordedThrough' | 'recordThrough'>;
+  readonly probation: Pick<Probation, 'isActive'>;
+}
+
+interface Request {
+  readonly through: Slot;
+  readonly untilMs: number;
+  sentThrough: Slot;
+}
+
+/** A peer that still waits repeats its request after each heartbeat interval. */
+const requestHeartbeats = 5;
+
+export class ConfirmResponder implements Component {
+  readonly #deps: ConfirmResponderDeps;
+  readonly #requests = new Map<ReplicaId, Request>();
+  /** True if no peer waits. Otherwise the replica must learn of decisions at once. */
+  isIdle = true;
+
+  constructor(deps: ConfirmResponderDeps) {
+    this.#deps = deps;
+  }
+
+  onRequest(from: ReplicaId, through: Slot): void {
+    const { clock, outcomeWriter, quiescence, timings } = this.#deps;
+    const earlier = this.#requests.get(from);
+    // A repeated request gets a reply even without progress, as the last one may have been lost.
+    const isRepeated = earlier !== undefined && through <= earlier.through;
+    this.#requests.set(from, {
+      through: Math.max(through, earlier?.through ?? 0),
+      untilMs: clock.nowMs() + requestHeartbeats * timings.heartbeatMs,
+      sentThrough: isRepeated ? -1 : (earlier?.sentThrough ?? Math.min(through - 1, this.#through)),
+    });
+    this.isIdle = false;
+    outcomeWriter.recordThrough(through);
+    quiescence.wake();
+  }
+
+  /** How far a reply would help. On probation, the checksums serve only for comparisons. */
+  get #through(): Slot {
+    const { application, outcomeWriter, probation } = this.#deps;
+    const { through } = application.progress.checksums;
+    return probation.isActive ? through : Math.min(through, outcomeWriter.recordedThrough);
+  }
+
+  /** Call at the end of each turn, unless `isIdle`. */
+  reply(): void {
+    const { application, clock, outcomeWriter, send } = this.#deps;
+    const [through, nowMs] = [this.#through, clock.nowMs()];
+    const { checksums } = application.progress;
+    const { recordedThrough } = outcomeWriter;
+    for (const [to, request] of this.#requests) {
+      if (through > request.sentThrough)
+        send(to, { kind: 'confirm-reply', recordedThrough, checksums });
+      request.sentThrough = through;
+      if (through >= request.through || nowMs >= request.untilMs) this.#requests.delete(to);
+    }
+    this.isIdle = this.#requests.size === 0;
+  }
+}
