@@ -44,6 +44,7 @@ const usage = `usage: npm run simulate -- [options]
   --long               simulate an hour or so per round (see docs/internals/simulator.md)
   --cover-snapshots    fail a seed unless it exercises every part of the snapshot life cycle
   --scarce-resources   give every seed boundary limits and finite bandwidth, for one round
+  --runtimes           run short seeds in which members change their JavaScript runtime
   --with JSON          override what the seed chooses, as in '{"mode":"host"}'
                        (see docs/internals/simulator.md)
   --trace              print every frame, execution and fault (requires --seed)
@@ -62,6 +63,7 @@ export function parseArguments(): SimulateArguments {
   if ((values.trace || values.shrink) && seed === undefined) {
     return exitWithUsage('--trace and --shrink require --seed');
   }
+  if (values.runtimes && values.shrink) return exitWithUsage('--runtimes cannot be shrunk');
   return {
     seeds: parseInteger('seeds', values.seeds, 1),
     firstSeed: parseInteger('first', values.first, 0),
@@ -76,6 +78,7 @@ export function parseArguments(): SimulateArguments {
       ...(values.long ? { soakMsMax: longSoakMs } : {}),
       ...(values['cover-snapshots'] ? { coverSnapshots: true } : {}),
       ...(values['scarce-resources'] ? scarceResources : {}),
+      ...(values.runtimes ? { runtimes: true } : {}),
       ...parseOverrides(values.with),
     },
     trace: values.trace,
@@ -105,6 +108,7 @@ const parseOptions = () =>
       long: { type: 'boolean', default: false },
       'cover-snapshots': { type: 'boolean', default: false },
       'scarce-resources': { type: 'boolean', default: false },
+      runtimes: { type: 'boolean', default: false },
       with: { type: 'string', default: '{}' },
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },

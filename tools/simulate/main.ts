@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type SimulateArguments, parseArguments } from './arguments.ts';
 import { ProcessPool } from './process-pool.ts';
+import { summarizeRuntimeSeeds } from './run-runtime-seed.ts';
 import { runSeeds } from './run-seeds.ts';
 import { type SeedCase, runSeed, type SeedResult, formatReplayCommand } from './run-seed.ts';
 import { formatScript, shrinkFailure } from './shrink.ts';
@@ -26,7 +27,7 @@ async function main(args: SimulateArguments): Promise<number> {
     ? await runSeed(seedCase, (line) => console.log(line))
     : await pool.run(seedCase);
   if (result.failure === undefined) {
-    console.log(JSON.stringify(summarize([result])));
+    console.log(JSON.stringify((seedCase.runtimes ? summarizeRuntimeSeeds : summarize)([result])));
     return 0;
   }
   return args.shrink ? shrink(result) : reportFailure(result);
@@ -46,6 +47,11 @@ async function runMany(args: SimulateArguments): Promise<number> {
     signal: stop.signal,
   });
   if (exitCode !== 0 && !args.keepGoing) return exitCode;
+  if (args.overrides.runtimes === true) {
+    const run = { which: seedRanges, seconds: Math.round(elapsedSeconds()) };
+    console.log(JSON.stringify({ ...run, ...summarizeRuntimeSeeds(passed) }));
+    return exitCode;
+  }
   const summary = summarize(passed);
   const perSecond = Math.round(summary.simulatedSeconds / elapsedSeconds() / args.jobs);
   const faults = Object.values(summary.faults).reduce((a, b) => a + b, 0);

@@ -1,12 +1,20 @@
 /** Runs one seed, and captures its report or failure. */
 import { CheckFailedError, type FaultProfile, type SimulationReport } from '@rsl/simulator';
-import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
+import {
+  type InternalSimulationOptions,
+  type RuntimeReport,
+  Simulation,
+} from '@rsl/simulator/internal';
+import { catchFailure, type SeedFailure } from './failure.ts';
+import { runRuntimeSeed } from './run-runtime-seed.ts';
 import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 
 /** A seed and its overrides. Serializable as JSON, for workers and replay commands. */
 export interface SeedCase extends Pick<InternalSimulationOptions, 'mode' | 'stateOnDisk'> {
   readonly seed: number;
+  /** Runs the scenario in which runtimes change, to which no other override applies. */
+  readonly runtimes?: boolean;
   readonly machine?: 'digest' | 'key-value';
   readonly replicas?: number;
   readonly clients?: number;
@@ -23,19 +31,13 @@ export interface SeedCase extends Pick<InternalSimulationOptions, 'mode' | 'stat
   readonly faults?: Partial<FaultProfile>;
 }
 
-export interface SeedFailure {
-  readonly kind: 'safety' | 'liveness' | 'contract';
-  readonly message: string;
-  readonly step: number;
-  readonly atMs: number;
-}
-
 export interface SeedResult {
   readonly case: SeedCase;
-  /** The settings in effect, whether overridden or chosen by the seed. */
-  readonly resolved: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>> &
+  /** The settings in effect, whether overridden or chosen by the seed. Not with `runtimes`. */
+  readonly resolved?: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>> &
     Pick<SeedCase, 'boundaryLimits' | 'finiteBandwidth' | 'mode' | 'stateOnDisk'>;
   readonly report?: SimulationReport;
+  readonly runtimeReport?: RuntimeReport;
   readonly operations: number;
   readonly inconclusive: number;
   readonly failure?: SeedFailure;
@@ -64,8 +66,12 @@ export async function runSeed(
   seedCase: SeedCase,
   onTrace?: (line: string) => void,
 ): Promise<SeedResult> {
+  if (seedCase.runtimes === true) {
+    const outcome = await runRuntimeSeed(seedCase.seed, onTrace);
+    return { case: seedCase, operations: 0, inconclusive: 0, ...outcome };
+  }
   const machine = machineOf(seedCase);
-  const { coverSnapshots = false, machine: _, ...options } = seedCase;
+  const { coverSnapshots = false, machine: _, runtimes: __, ...options } = seedCase;
   const clients = new KeyValueClients();
   const simulation = new Simulation({
     ...(coverSnapshots ? withSnapshotCoverage(options) : options),
@@ -74,7 +80,7 @@ export async function runSeed(
       : {}),
     ...(onTrace === undefined ? {} : { onTrace }),
   });
-  const { faultProfile: faults, safetyOnly, processes, world } = simulation;
+  const { faultProfile: faults, safetyOnly, processes } = simulation;
   const resolved = {
     replicas: processes.length,
     faults,
@@ -83,27 +89,16 @@ export async function runSeed(
     ...simulation.resources,
     ...simulation.modes,
   };
-  const baseResult = (): Omit<SeedResult, 'report'> => {
-    const { operations, inconclusive } = clients;
-    return { case: seedCase, resolved, operations, inconclusive };
-  };
-  // An exception in a node's promise or `nextTick` callback would end a real process too.
-  const onUncaught = (error: unknown): void => simulation.fail(error);
-  process.on('uncaughtException', onUncaught);
-  try {
+  const outcome = await catchFailure(simulation, async () => {
     const report = await simulation.run();
     clients.check();
     const missing = coverSnapshots ? missingCoverage(report) : [];
     if (missing.length > 0)
       throw new CheckFailedError('liveness', `missing snapshot coverage: ${missing.join(', ')}`);
-    return { ...baseResult(), report };
-  } catch (error) {
-    const kind = error instanceof CheckFailedError ? error.kind : 'contract';
-    const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return { ...baseResult(), failure: { kind, message, step: world.steps, atMs: world.nowMs } };
-  } finally {
-    process.off('uncaughtException', onUncaught);
-  }
+    return { report };
+  });
+  const { operations, inconclusive } = clients;
+  return { case: seedCase, resolved, operations, inconclusive, ...outcome };
 }
 
 /** Reduces a failure to its first line without numbers or quoted values, for comparison. */

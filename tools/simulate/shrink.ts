@@ -44,6 +44,7 @@ async function earliestFailure(
 
 /** Yields cases that are each smaller in one respect. */
 function* candidatesOf({ case: seedCase, resolved, failure }: SeedResult): Generator<SeedCase> {
+  if (resolved === undefined) return;
   const { replicas, faults, machine } = resolved;
   const { clients = 4, durationMs } = seedCase;
   const endMs = Math.ceil(failure?.atMs ?? 0);

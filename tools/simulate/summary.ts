@@ -69,9 +69,9 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
     seeds: reports.length,
     safetyOnly: reports.length - liveReports.length,
     modes: mergeCounts(
-      results.map(({ resolved: { mode = 'inline', stateOnDisk } }) => ({
-        [mode]: 1,
-        stateOnDisk: Number(stateOnDisk === true),
+      results.map(({ resolved }) => ({
+        [resolved?.mode ?? 'inline']: 1,
+        stateOnDisk: Number(resolved?.stateOnDisk === true),
       })),
     ),
     neighborSlots: sum(reports.map((r) => r.neighborSlots)),

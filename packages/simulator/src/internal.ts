@@ -3,3 +3,8 @@ export { frameFaultKinds } from './faults/fault-profile.ts';
 export type { ClockConfig } from './random-config.ts';
 export type { InternalSimulationOptions } from './simulation-plan.ts';
 export { Simulation } from './simulation.ts';
+export {
+  type RuntimeReport,
+  RuntimeSimulation,
+  type RuntimeSimulationOptions,
+} from './runtimes/runtime-simulation.ts';

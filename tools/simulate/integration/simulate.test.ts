@@ -58,7 +58,7 @@ test('shrinking keeps only the faults that the failure needs', async () => {
     return (faults?.crash ?? 0) > 0 ? result : passing;
   };
   const small = await shrinkFailure(failingResult(7, 3, 1), run, () => {});
-  expect(small.resolved.faults).toEqual({ crash: 1, pause: 0 });
+  expect(small.resolved?.faults).toEqual({ crash: 1, pause: 0 });
   expect(formatScript(small)).toContain('# Seed 7: slot 7 is lost\nsimulate {"seed":7');
   expect(formatReplayCommand({ seed: 7 })).toBe('npm run simulate -- --seed 7');
 });

@@ -5,13 +5,13 @@ import {
   type RslError,
   type SharedTransportReplicaOptions,
   startReplica,
-  type StateMachine,
 } from '@rsl/core';
 import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 import type { LogStore, Transport } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import {
   type HostOptions,
+  type NodeMachine,
   type NodeOptions,
   type RslHost,
   type RslNode,
@@ -37,7 +37,7 @@ export interface Launch {
   /** The options that `startNode` and `startHost` have in common. */
   readonly shared: Pick<HostOptions, 'id' | 'limits' | 'listen' | 'logger' | 'members'>;
   readonly node: Omit<Parameters<RslHost['startNode']>[0], 'group' | 'machine'> & {
-    readonly machine: StateMachine;
+    readonly machine: NodeMachine;
   };
   readonly log: FileLogOptions;
   /** `thread` is the thread that uses the log. */
@@ -103,7 +103,7 @@ export const openSimulatedHost = (
     { clock: running, random: running.host.random, startReplica: start },
   );
 
-async function startOnHost(launch: Launch): Promise<RslNode<StateMachine>> {
+async function startOnHost(launch: Launch): Promise<RslNode> {
   const { log, node, observeLog, observeTransport, running, shared } = launch;
   const start = <C, R>(options: ReplicaOptions<C, R> | SharedTransportReplicaOptions<C, R>) => {
     if (options.sharedTransport === undefined || options.group !== groupName)

@@ -24,6 +24,8 @@ export class Host {
   ip: string;
   /** What `os.platform()` returns. Only on Linux does `O_DSYNC` make a write durable. */
   platform: 'linux' | 'freebsd' = 'linux';
+  /** What `jsRuntime.describe()` returns. Change it only while no process runs. */
+  runtimeName = 'the simulator';
   /** False from a power loss until the next process starts. Such a host answers no packets. */
   isPoweredOn = true;
 

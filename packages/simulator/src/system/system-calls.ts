@@ -159,8 +159,8 @@ const fixedReplacements: readonly Replacements[] = [
   {
     owner: jsRuntime,
     calls: {
-      describe: () => 'the simulator',
       listLibraries: () => [],
+      describe: ({ host }) => host.runtimeName,
       checkCanSyncFiles() {},
       workerEntryOf: (_, file: URL) => file,
     },
