@@ -90,7 +90,7 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
-  queries(replica: Pick<Replica, 'barrier'>): Q;
+  queries(replica: Pick<Replica, 'barrier' | 'confirm'>): Q;
   /**
    * Runs the pending effects whenever `replica` leads, until it stops, logs the work that is set
    * aside, and narrows the blocks of skipped slots. `startNode` calls this method for you. Throws

@@ -19,7 +19,7 @@ function createFixture() {
     state.barrierCount += 1;
     return state.isReadable ? 1 : new Promise(() => {});
   };
-  const pacer = new QueryPacer({ barrier }, application, clock);
+  const pacer = new QueryPacer({ barrier, confirm: () => undefined }, application, clock);
   const query = (): string => ((state.nowMs += 4), (state.ranCount += 1), 'result');
   const ask = (count: number, options: CallOptions): Promise<string>[] =>
     Array.from({ length: count }, () =>

@@ -9,12 +9,15 @@ import type { Clock } from '../ports/clock.ts';
 import { lateCallError, LateCalls, type WaitingCall } from '../proposals/late-calls.ts';
 import { timeoutOf } from '../proposals/proposal-api.ts';
 import { AbortListeners } from '../system/abort-listeners.ts';
+import { readConfirmed } from './confirmed-read.ts';
 import type { LocalApplication } from './local-application.ts';
 
 type PacedApplication = Pick<
   LocalApplication,
   'isReadable' | 'onRefused' | 'throwIfClosed' | 'throwIfDiverged'
 >;
+
+type PacedReplica = Pick<Replica, 'barrier' | 'confirm'>;
 
 /** A query whose barrier has ended. */
 interface Waiter extends WaitingCall {
@@ -27,7 +30,7 @@ interface Waiter extends WaitingCall {
 const sliceMs = 10;
 
 export class QueryPacer implements PacedQueries {
-  readonly #replica: Pick<Replica, 'barrier'>;
+  readonly #replica: PacedReplica;
   readonly #application: PacedApplication;
   readonly #clock: Clock;
   readonly #waiters = new Set<Waiter>();
@@ -37,7 +40,7 @@ export class QueryPacer implements PacedQueries {
   #spentMs = 0;
   #isSliceScheduled = false;
 
-  constructor(replica: Pick<Replica, 'barrier'>, application: PacedApplication, clock: Clock) {
+  constructor(replica: PacedReplica, application: PacedApplication, clock: Clock) {
     this.#replica = replica;
     this.#application = application;
     this.#clock = clock;
@@ -46,9 +49,19 @@ export class QueryPacer implements PacedQueries {
   async run<T>(level: ReadLevel, options: CallOptions, query: () => T): Promise<T> {
     const startMs = this.#clock.nowMs();
     await this.#replica.barrier(level, options);
-    if (this.#spentMs < sliceMs && this.#waiters.size === 0) return this.#runTimed(query);
+    const { signal } = options;
     const deadlineMs = startMs + timeoutOf(options.timeoutMs);
-    return this.#wait(query, deadlineMs, options.signal) as Promise<T>;
+    const read: () => T | Promise<T> =
+      level === 'local'
+        ? query
+        : () => readConfirmed(this.#replica, this.#optionsUntil(deadlineMs, signal), query);
+    if (this.#spentMs < sliceMs && this.#waiters.size === 0) return this.#runTimed(read);
+    return this.#wait(read, deadlineMs, signal) as Promise<T>;
+  }
+
+  #optionsUntil(deadlineMs: number, signal: AbortSignal | undefined): CallOptions {
+    const timeoutMs = Math.max(1, Math.floor(deadlineMs - this.#clock.nowMs()));
+    return signal === undefined ? { timeoutMs } : { timeoutMs, signal };
   }
 
   #runTimed<T>(query: () => T): T {
@@ -112,8 +125,7 @@ export class QueryPacer implements PacedQueries {
       application.throwIfDiverged();
       if (application.isReadable) return resolve(this.#runTimed(query));
       // A snapshot has begun to load since the barrier ended.
-      const timeoutMs = Math.max(1, Math.floor(deadlineMs - this.#clock.nowMs()));
-      resolve(this.run('local', { timeoutMs, ...(signal && { signal }) }, query));
+      resolve(this.run('local', this.#optionsUntil(deadlineMs, signal), query));
     } catch (error) {
       reject(error);
     }

@@ -1,6 +1,6 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
 import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
-import type { PacedQueries } from '@rsl/core/internal';
+import { type PacedQueries, readConfirmed } from '@rsl/core/internal';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
   applicationErrorOf,
@@ -51,7 +51,7 @@ export class QueryRunner {
   }
 
   /** Returns one function per query. Each waits until the state of `replica` is recent enough. */
-  functionsFor(replica: Pick<Replica, 'barrier'>): object {
+  functionsFor(replica: Pick<Replica, 'barrier' | 'confirm'>): object {
     const { queryPacer } = replica as { readonly queryPacer?: PacedQueries };
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
@@ -63,7 +63,7 @@ export class QueryRunner {
       const run = () => this.#runQuery(call, (result) => copyValue(result, 'result'));
       if (queryPacer !== undefined) return queryPacer.run(level, callOptions, run);
       await replica.barrier(level, callOptions);
-      return run();
+      return level === 'local' ? run() : readConfirmed(replica, callOptions, run);
     };
     return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
   }

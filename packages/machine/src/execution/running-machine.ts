@@ -312,7 +312,7 @@ export class RunningMachine implements StateMachine {
 
   // ---- queries
 
-  queries(replica: Pick<Replica, 'barrier'>): object {
+  queries(replica: Pick<Replica, 'barrier' | 'confirm'>): object {
     if (typeof replica !== 'object' || replica === null)
       throw new InvalidOptionError('replica', 'expected a replica');
     // Any other state machine may be a wrapper around this instance.

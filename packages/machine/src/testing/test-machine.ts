@@ -108,15 +108,16 @@ class TestedMachine {
     this.#options = options;
     this.#executor = this.#createExecutor(options.timeMs ?? defaultTimeMs);
     this.commands = this.#commandsIn(undefined);
-    const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
-    this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
-    this.watch = callsByName(names, (call, given) => this.#watchers.open(call, given), 'watch');
     const replica: FailedWorkReplica = {
       limits: defaultLimits,
       barrier: async () => this.#ready().slot,
+      confirm: () => undefined,
       proposeMany: ([command], listener) =>
         listener.result(0, this.#ready().execute({ command: command as Uint8Array }).bytes),
     };
+    const names = Object.keys(this.#executor.machine.queries(replica));
+    this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
+    this.watch = callsByName(names, (call, given) => this.#watchers.open(call, given), 'watch');
     this.setAside = createSetAside(replica, () => this.#executor.machine.work);
   }
 
@@ -180,7 +181,7 @@ class TestedMachine {
       checkCallOptions(options);
       return executor.slot;
     };
-    const queries = executor.machine.queries({ barrier }) as Calls;
+    const queries = executor.machine.queries({ barrier, confirm: () => undefined }) as Calls;
     return await queries[call.name]?.(call.args, options);
   }
 

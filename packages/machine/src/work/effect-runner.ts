@@ -19,6 +19,7 @@ import type { Effect, EffectContext, Effects } from './effect.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { AttemptContext } from './attempt-context.ts';
 import { EffectLease, leaseWaitMs } from './effect-lease.ts';
+import { HeldEffects } from './held-effects.ts';
 import { type Job, needsReport } from './job.ts';
 import { JobQueue } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
@@ -29,7 +30,7 @@ import { effectIdsOf, isSetAside, payloadOf, toErrorText, type WorkItem } from '
 
 /** The part of a replica that is needed to run effects. */
 export interface EffectReplica
-  extends Pick<Replica, 'barrier' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
+  extends Pick<Replica, 'barrier' | 'confirm' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
   /** Proposes the commands that an effect's function calls. */
   readonly propose: Replica<Invocation, unknown>['propose'];
   /** Adds a listener, as `Replica.on` does. */
@@ -91,6 +92,7 @@ interface Leadership {
   /** The local time from which those effects may run. */
   readonly inheritsAtMs: number;
   readonly lease: EffectLease;
+  readonly held: HeldEffects;
   /** `queuing` until all inherited effects are in `queues`, and `trial` while suspects run. */
   phase: 'queuing' | 'open' | 'trial';
 }
@@ -209,7 +211,7 @@ export class LeaderEffectRunner implements EffectRunner {
       this.#kinds.set(name, { ...effect, ...timed, handler, running: new Set() });
     }
     this.#work.listener = {
-      onEffectAdded: (effect) => this.#enqueue([effect]),
+      onEffectAdded: (effect) => this.#admit(effect),
       onFailed: (item, err) => this.#onTimerFailed(item, err),
       onSlotSkipped: () => {
         this.#blame();
@@ -241,13 +243,17 @@ export class LeaderEffectRunner implements EffectRunner {
     const queues = new Map<string, JobQueue>();
     for (const [name, kind] of this.#kinds) queues.set(name, new JobQueue(kind, onKeyFailed));
     const { items, nextId } = this.#work;
-    const barrier = (): Promise<void> => this.#awaitBarrier(() => this.#election === election);
+    const isNeeded = (): boolean => this.#election === election;
+    const barrier = (): Promise<void> => this.#awaitBarrier(isNeeded);
+    const recover = (): Promise<void> => pause(this.#clock, this.#replica.ended).then(barrier);
+    const onConfirmed = (): void => this.#deferUpdate();
     const leadership: Leadership = {
       queues,
       trials: new Trials(),
       firstOwnId: nextId,
       inheritsAtMs: this.#clock.nowMs() + leaseWaitMs,
       lease: new EffectLease(this.#clock, barrier, this.#update),
+      held: new HeldEffects({ replica: this.#replica, isNeeded, recover, onConfirmed }),
       phase: 'queuing',
     };
     this.#leadership = leadership;
@@ -257,6 +263,10 @@ export class LeaderEffectRunner implements EffectRunner {
       if (this.#isPendingEffect(item) && !runningIds.has(item.id))
         (isSuspect(item) ? suspects : others).push(item);
     }
+    const confirmation =
+      suspects.length + others.length > 0 ? leadership.held.confirm() : undefined;
+    if (confirmation !== undefined) await confirmation;
+    if (this.#leadership !== leadership) return;
     this.#enqueue(suspects);
     for (let i = 0; i < others.length; i += enqueuedPerTurn) {
       if (i > 0) await new Promise<void>((resolve) => this.#clock.defer(resolve));
@@ -339,9 +349,16 @@ export class LeaderEffectRunner implements EffectRunner {
     return item?.kind === 'effect' && !isSetAside(item);
   }
 
+  /** Queues an effect that is new or has changed, once its slot is confirmed. */
+  #admit(effect: WorkItem): void {
+    if (this.#leadership === undefined) return;
+    this.#leadership.held.add(effect);
+    this.#deferUpdate();
+  }
+
   #enqueue(effects: readonly WorkItem[]): void {
     const leadership = this.#leadership;
-    if (leadership === undefined) return;
+    if (leadership === undefined || effects.length === 0) return;
     const dueAtMs = this.#clock.nowMs();
     const suspects: Job[] = [];
     for (const effect of effects) {
@@ -355,7 +372,6 @@ export class LeaderEffectRunner implements EffectRunner {
       else queue.add(job);
     }
     if (suspects.length > 0) leadership.trials.add(suspects, (name) => this.#kindOf(name));
-    this.#deferUpdate();
   }
 
   #kindOf(name: string): Kind {
@@ -403,6 +419,7 @@ export class LeaderEffectRunner implements EffectRunner {
     const leadership = this.#draining === undefined ? this.#leadership : undefined;
     let hasQueued = false;
     if (leadership !== undefined) {
+      this.#enqueue(leadership.held.take());
       this.#reportMessages();
       this.#narrowBlocks();
       this.#startDueJobs(leadership, nowMs);
@@ -458,7 +475,7 @@ export class LeaderEffectRunner implements EffectRunner {
       if (current === undefined || !this.#isPendingEffect(current)) queue.release(job);
       else if (isJobStale(job, current)) {
         queue.release(job);
-        this.#enqueue([current]);
+        this.#admit(current);
       } else if (job.isInterrupted) {
         queue.starting.add(job);
         reported.push(job);
@@ -505,7 +522,7 @@ export class LeaderEffectRunner implements EffectRunner {
       queue.release(job);
       this.#reportFailure(job);
       // A former leader has used this number, so the log would not count a death in the attempt.
-      if (mayStart) this.#enqueue([current as WorkItem]);
+      if (mayStart) this.#admit(current as WorkItem);
     }
     this.#deferUpdate();
   }
@@ -569,7 +586,9 @@ export class LeaderEffectRunner implements EffectRunner {
     const current = this.#work.items.get(effect.id);
     // A migration has rewritten the effect, or another leader has ended it.
     if (current?.name !== effect.name || current.payload !== effect.payload)
-      return this.#enqueue(this.#isPendingEffect(current) ? [current as WorkItem] : []);
+      return this.#isPendingEffect(current)
+        ? this.#admit(current as WorkItem)
+        : this.#deferUpdate();
     const leadership = this.#leadership;
     if (leadership === undefined) return;
     const earlierFailures = Math.max(0, attempt - 1 - current.status.withdrawn);

@@ -1,5 +1,6 @@
 /** Lets an operator manage the work that is set aside, failing side effects, and blocks. */
 import { type CallOptions, InvalidOptionError, type Replica, type Slot } from '@rsl/core';
+import { readConfirmed } from '@rsl/core/internal';
 import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { machineCodec } from '../codec/machine-codec.ts';
 import type { PendingWork } from './pending-work.ts';
@@ -99,7 +100,7 @@ export interface LiftedBlock {
 }
 
 /** The part of a replica that is needed to manage the work that has failed. */
-export type FailedWorkReplica = ReportTarget & Pick<Replica, 'barrier'>;
+export type FailedWorkReplica = ReportTarget & Pick<Replica, 'barrier' | 'confirm'>;
 
 /** The items that an operation may concern. */
 interface Scope {
@@ -146,14 +147,15 @@ export async function unblock(
   name: string,
 ): Promise<LiftedBlock[]> {
   await replica.barrier('linearizable');
-  const blocks = blocklist.blocks.filter(
-    (block) => block.name === name && block.period === undefined,
-  );
-  if (blocks.length === 0) {
+  const blocks = await readConfirmed(replica, {}, () => {
+    const named = blocklist.blocks.filter(
+      (block) => block.name === name && block.period === undefined,
+    );
+    if (named.length > 0) return named;
     const names = [...new Set(blocklist.blocks.map((block) => block.name))].join(', ') || 'none';
     const problem = 'no command or timer of this name is blocked';
     throw new InvalidOptionError('name', `${problem}; the blocked ones are: ${names}`);
-  }
+  });
   // Name the slots, so that a report that is delayed lifts no block of a later skip.
   await proposeReport(
     replica,
@@ -173,6 +175,7 @@ async function list(scope: Scope, options: ListWorkOptions = {}): Promise<WorkIt
     if (item.id > after && scope.includes(item)) listed.push(item);
     if (listed.length === limit) break;
   }
+  await scope.replica.confirm(callOptions);
   return listed;
 }
 
@@ -191,7 +194,9 @@ async function select(scope: Scope, selection: unknown): Promise<WorkItem[]> {
   const found = hasIds
     ? [...new Set<number>(selection)].flatMap((id) => items.get(id) ?? [])
     : [...items.values()];
-  return found.filter((item) => scope.includes(item) && (!hasOnlyName || item.name === name));
+  const isSelected = (item: WorkItem): boolean =>
+    scope.includes(item) && (!hasOnlyName || item.name === name);
+  return readConfirmed(scope.replica, {}, () => found.filter(isSelected));
 }
 
 async function update({ replica }: Scope, kind: number, items: WorkItem[]): Promise<number> {

@@ -86,6 +86,7 @@ export class EffectHandlers {
       limits: { ...replica.limits, commandBytesMax },
       status: () => replica.status(),
       on: (event, listener) => replica.on(event, listener),
+      confirm: (options) => replica.confirm(options),
       propose: (call) => {
         const prefixed = prefix(machine.instance.codec.encodeCommand(call));
         const result = replica.propose(prefixed);

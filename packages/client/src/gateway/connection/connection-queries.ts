@@ -1,7 +1,8 @@
 /**
  * The replica's end of one client's queries. A *request* is a batch of queries. It waits for its
  * read barrier, and then for a turn in the time that all queries share. It is answered in that
- * turn, or refused if it has become late by then.
+ * turn, or refused if it has become late by then. While the replica holds its answers, the
+ * encoded response then waits for `Replica.confirm`, and later requests go on.
  */
 import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
 import { isLate, lateCallError, spanChannel } from '@rsl/core/internal';
@@ -15,7 +16,7 @@ import {
 import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
 import type { Queries } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
-import { slowReaderBytes } from './outbox.ts';
+import { type OutgoingMessage, slowReaderBytes } from './outbox.ts';
 import {
   checkQueryRole,
   clampTimeout,
@@ -25,12 +26,15 @@ import {
 
 type QueriesBody = Extract<RequestBody, { readonly what: 'queries' }>;
 
-/** Why a barrier has failed. */
+type Response = Extract<OutgoingMessage, { readonly kind: 'response' }>;
+
+/** Why a barrier or a confirmation has failed. */
 type Failure = { readonly error: unknown } | undefined;
 
 /** A request whose barrier has ended. */
 interface ReadyRequest extends Pick<ClientRequest, 'bytes' | 'number' | 'timeoutMs'> {
   readonly isResent: boolean;
+  readonly isLocal: boolean;
   readonly deadlineMs: number;
   readonly readyAtMs: number;
   readonly reservedBytes: number;
@@ -44,6 +48,8 @@ export class ConnectionQueries {
   readonly #lane: WorkLane;
   #ready: ReadyRequest[] = [];
   #isServing = false;
+  /** The size of the responses that wait for their confirmation. */
+  #heldBytes = 0;
 
   constructor(client: ServedClient) {
     this.#client = client;
@@ -79,6 +85,7 @@ export class ConnectionQueries {
       number,
       timeoutMs,
       isResent: body.isResent === true,
+      isLocal: body.consistency === 'local',
       deadlineMs: receivedAtMs + timeoutMs,
       readyAtMs: this.#lane.clock.nowMs(),
       reservedBytes,
@@ -112,12 +119,11 @@ export class ConnectionQueries {
   get #next(): ReadyRequest | undefined {
     const { context, load, outbox } = this.#client;
     if (load.isClosed || outbox.hasMessages) return undefined;
-    const isSlowReader = context.connection.queuedBytes > slowReaderBytes;
-    return isSlowReader && load.account.isOverShare() ? undefined : this.#ready[0];
+    const hasBacklog = context.connection.queuedBytes + this.#heldBytes > slowReaderBytes;
+    return hasBacklog && load.account.isOverShare() ? undefined : this.#ready[0];
   }
 
-  #removeFirst({ reservedBytes }: ReadyRequest): void {
-    this.#ready.shift();
+  #end({ reservedBytes }: ReadyRequest): void {
     this.count -= 1;
     this.#client.load.account.release(reservedBytes, requestOverheadBytes);
   }
@@ -139,7 +145,8 @@ export class ConnectionQueries {
     let refusedCount = 0;
     for (let next = this.#next; next !== undefined; next = this.#next) {
       if (next.failure !== undefined || !isLate(next.readyAtMs, next.deadlineMs, nowMs)) break;
-      this.#removeFirst(next);
+      this.#ready.shift();
+      this.#end(next);
       refusedCount += countQueries(next.bytes);
       replies.deny(next.number, (error ??= lateCallError()));
     }
@@ -182,9 +189,10 @@ export class ConnectionQueries {
 
   /** Answers as many of the queries as one slice of time allows. The client resends the others. */
   #answer(request: ReadyRequest, failure: Failure, startMs: number): void {
-    const { context, load, replies } = this.#client;
+    const { context } = this.#client;
     const { number } = request;
-    this.#removeFirst(request);
+    this.#ready.shift();
+    let outcome: Response | NonNullable<Failure>;
     try {
       if (failure !== undefined) throw failure.error;
       const bytes = this.#execute(request, startMs);
@@ -192,9 +200,44 @@ export class ConnectionQueries {
         publishSpanSince(this.#client, startMs, { step: 'query', request: requestIdOf(request) });
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;
-      replies.send({ kind: 'response', number, slot, bytes, isQueryBatch: true });
+      outcome = { kind: 'response', number, slot, bytes, isQueryBatch: true };
+      const confirmation = request.isLocal ? undefined : this.#confirm(request, startMs);
+      if (confirmation !== undefined) return void this.#hold(request, outcome, confirmation);
     } catch (error) {
-      replies.deny(number, error);
+      outcome = { error };
+    }
+    this.#reply(request, outcome);
+  }
+
+  #confirm({ deadlineMs }: ReadyRequest, nowMs: number): Promise<void> | undefined {
+    const { context, signal } = this.#client;
+    const timeoutMs = Math.max(1, Math.floor(deadlineMs - nowMs));
+    return context.replica.confirm({ timeoutMs, signal });
+  }
+
+  async #hold(request: ReadyRequest, response: Response, confirmation: Promise<void>) {
+    const { load } = this.#client;
+    const { length } = response.bytes;
+    this.#heldBytes += length;
+    load.addPendingBytes(length, /* heapBytes */ 0);
+    load.update();
+    const outcome = await confirmation.then(
+      () => response,
+      (error: unknown) => ({ error }),
+    );
+    this.#heldBytes -= length;
+    load.addPendingBytes(-length, /* heapBytes */ 0);
+    this.#reply(request, outcome);
+  }
+
+  #reply(request: ReadyRequest, outcome: Response | NonNullable<Failure>): void {
+    const { load, replies } = this.#client;
+    this.#end(request);
+    try {
+      if ('error' in outcome) throw outcome.error;
+      replies.send(outcome);
+    } catch (error) {
+      replies.deny(request.number, error);
     }
     load.update();
   }

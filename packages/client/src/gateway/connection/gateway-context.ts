@@ -12,7 +12,7 @@ import type { WatchHub } from '../watches/watch-hub.ts';
 export interface GatewayContext {
   readonly replica: Pick<
     Replica,
-    'barrier' | 'executedThrough' | 'id' | 'limits' | 'relay' | 'status'
+    'barrier' | 'confirm' | 'executedThrough' | 'id' | 'limits' | 'relay' | 'status'
   >;
   /** The name of the replica's group. */
   readonly group: string;

@@ -54,6 +54,8 @@ export class WatchEntry {
   /** What the last evaluation read. */
   readonly reads: ReadSet;
   result: SharedResult | undefined;
+  /** True from a change of `result` until it is passed to the subscribers. */
+  isResultNew = false;
   /** The slot of the last evaluation. Undefined if there is none, or it has failed. */
   slot: Slot | undefined;
   /** The last time at which the result that the subscribers have is known to have been current. */
@@ -66,6 +68,8 @@ export class WatchEntry {
   isShared = false;
   /** True from an evaluation until all subscribers have its outcome. */
   isRefreshing = false;
+  /** Defined while the last outcome waits for a quorum. The entry is not evaluated meanwhile. */
+  held: { isDue: boolean } | undefined;
   /** The queue in which the entry waits for its evaluation, if any. */
   queue: Set<WatchEntry> | undefined;
   #bytes: number;
@@ -148,5 +152,6 @@ export class WatchEntry {
     if (this.result !== undefined && Buffer.compare(result, this.result.bytes) === 0) return;
     const copy = copyBytes(result, 0, result.length);
     this.result = { bytes: copy, checksum: crc32(copy), senderCount: 0 };
+    this.isResultNew = true;
   }
 }

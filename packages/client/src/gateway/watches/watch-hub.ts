@@ -1,7 +1,8 @@
 /**
  * Keeps the results of all watched queries on one replica current, for local and remote watchers.
  * Equal queries share one *entry*, which is evaluated again after a slot has written something that
- * it read. The hub reads the state only after a read barrier, like any query.
+ * it read. The hub reads the state only after a read barrier, like any query. While the
+ * replica holds its answers, an entry's outcome waits in `HeldResults`, and the other entries go on.
  */
 import { type Clock, type Logger, type Replica, RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';
@@ -12,6 +13,7 @@ import { asQueryError } from '../../protocol/query-batch.ts';
 import { shareOf, type WorkLane } from '../budgets/work-share.ts';
 import { Queries, type QueryMachine, type QueryOutcome } from '../query-machine.ts';
 import { DueWatches } from './due-watches.ts';
+import { HeldResults, type Hold } from './held-results.ts';
 import {
   type HubSubscriber,
   type SharedResult,
@@ -20,7 +22,10 @@ import {
   type WatchOwner,
 } from './watch-entry.ts';
 
-export type HubReplica = Pick<Replica, 'barrier' | 'ended' | 'executedThrough' | 'limits'>;
+export type HubReplica = Pick<
+  Replica,
+  'barrier' | 'confirm' | 'ended' | 'executedThrough' | 'limits'
+>;
 
 export interface WatchContext {
   readonly clock?: Clock | undefined;
@@ -40,6 +45,15 @@ type Steps = Generator<undefined, void, void>;
 
 /** What an evaluation has given. It is undefined if the entry's result was still current. */
 type Evaluated = { readonly result: Uint8Array } | { readonly error: RslError } | undefined;
+
+/** What the subscribers of an entry have yet to be passed: `error`, or else the entry's result. */
+interface Outcome {
+  readonly entry: WatchEntry;
+  readonly error: RslError | undefined;
+  /** The subscriptions for which this is the first outcome. */
+  readonly starting: Iterable<Subscription>;
+  readonly currentAtMs: number;
+}
 
 /** The subscriptions of one owner, and when the results that they have been passed were current. */
 interface OwnerState {
@@ -85,6 +99,7 @@ export class WatchHub {
   readonly #lane: WorkLane;
   readonly #entries = new Map<unknown, WatchEntry>();
   readonly #due: DueWatches;
+  readonly #held: HeldResults<Outcome>;
   /** Entries that any slot may change, in the order of their last evaluation. */
   readonly #polled = new Set<WatchEntry>();
   /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
@@ -115,6 +130,7 @@ export class WatchHub {
     this.#options = options;
     this.#lane = shareOf(options.clock).background;
     this.#due = new DueWatches(options.clock, () => this.#scheduleWork());
+    this.#held = new HeldResults(options.replica, () => this.#scheduleWork());
   }
 
   /**
@@ -172,9 +188,14 @@ export class WatchHub {
   }
 
   #createEntry(query: Uint8Array, key: unknown): WatchEntry {
-    const reads = this.#options.changes?.createReadSet(() => this.#due.add(entry));
+    const reads = this.#options.changes?.createReadSet(() => this.#markDue(entry));
     const entry: WatchEntry = new WatchEntry(query, key, reads ?? untrackedReads);
     return entry;
+  }
+
+  #markDue(entry: WatchEntry): void {
+    if (entry.held === undefined) this.#due.add(entry);
+    else entry.held.isDue = true;
   }
 
   #cancel(subscription: Subscription): void {
@@ -192,6 +213,7 @@ export class WatchHub {
     this.#stopConfirming = undefined;
     this.#confirmations.needed = 0;
     this.#due.endPause();
+    this.#held.clear();
   }
 
   /** Stops evaluating `entry` until another subscription to it is confirmed. */
@@ -208,8 +230,12 @@ export class WatchHub {
     const confirmations = this.#confirmations;
     confirmations.begun += 1;
     const startMs = this.#options.clock.nowMs();
+    const { replica } = this.#options;
     try {
-      await this.#options.replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
+      await replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
+      // That a slot has left a result unchanged is also an outcome, which a quorum must share.
+      const confirmation = replica.confirm({ timeoutMs: barrierTimeoutMs });
+      if (confirmation !== undefined) await confirmation;
     } catch (error) {
       this.lastError = asQueryError(error);
       return;
@@ -218,6 +244,7 @@ export class WatchHub {
     }
     this.lastError = undefined;
     this.#confirmedAtMs = startMs;
+    this.#held.voidFailed();
     confirmations.succeeded = confirmations.begun;
     const isExtra = !this.#isConfirmationDue;
     this.#isConfirmationDue = false;
@@ -292,17 +319,19 @@ export class WatchHub {
 
   *#markAllDue(): Steps {
     const { changes, replica } = this.#options;
+    for (let hold; (hold = this.#held.takeEnded()) !== undefined; )
+      for (const outcome of hold.outcomes) yield* this.#endHold(outcome, hold.state);
     for (const subscription of this.#unconfirmed) {
       if (subscription.confirmation > this.#confirmations.succeeded) break;
       this.#unconfirmed.delete(subscription);
       (subscription.entry.starting ??= new Set()).add(subscription);
-      this.#due.add(subscription.entry);
+      this.#markDue(subscription.entry);
       yield;
     }
     for (const entry of this.#polled) {
       if (entry.slot === replica.executedThrough) break;
       this.#polled.delete(entry);
-      this.#due.add(entry);
+      this.#markDue(entry);
       yield;
     }
     if (changes !== undefined) yield* changes.notifyChanged();
@@ -329,12 +358,31 @@ export class WatchHub {
       return { entry, starting, evaluated: outcome && this.#evaluate(entry, outcome) };
     });
     if (outcomes[0] !== undefined) this.#onEvaluated(first, clock.nowMs() - startMs);
+    const hold = outcomes[0] === undefined ? undefined : this.#held.holdNow();
+    if (hold !== undefined) for (const { entry } of refreshed) entry.held = { isDue: false };
     for (const { entry, evaluated, starting } of refreshed) {
-      if (entry.payer !== undefined) yield* this.#publish(entry, evaluated, starting);
-      entry.isRefreshing = false;
-      entry.currentAtMs = confirmedAtMs;
+      const error = evaluated !== undefined && 'error' in evaluated ? evaluated.error : undefined;
+      if (evaluated !== undefined && 'result' in evaluated)
+        yield* this.#store(entry, evaluated.result);
+      const outcome = { entry, error, starting, currentAtMs: confirmedAtMs };
+      if (hold === undefined) yield* this.#publish(outcome);
+      else hold.outcomes.push(outcome);
       yield;
     }
+  }
+
+  /** Publishes a confirmed outcome. Any other is dropped, and its query is evaluated again. */
+  *#endHold(outcome: Outcome, state: Hold<Outcome>['state']): Steps {
+    const { entry, starting } = outcome;
+    if (state === 'confirmed') yield* this.#publish(outcome);
+    else {
+      this.#suspend(entry);
+      for (const one of starting) if (one.index >= 0) (entry.starting ??= new Set()).add(one);
+    }
+    const isDue = state !== 'confirmed' || entry.held?.isDue === true;
+    entry.held = undefined;
+    if (isDue && entry.payer !== undefined) this.#due.add(entry);
+    yield;
   }
 
   #onEvaluated(entry: WatchEntry, elapsedMs: number): void {
@@ -370,19 +418,25 @@ export class WatchHub {
     return { result };
   }
 
-  *#publish(entry: WatchEntry, evaluated: Evaluated, starting: Iterable<Subscription>): Steps {
-    if (evaluated !== undefined && 'error' in evaluated)
-      return yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, evaluated.error));
-    const oldResult = entry.result;
-    if (evaluated !== undefined && !this.#trySetResult(entry, evaluated.result)) {
-      // The query may reuse its buffer during the next step.
-      const copy = new Uint8Array(evaluated.result);
-      do yield;
-      while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
+  *#store(entry: WatchEntry, result: Uint8Array): Steps {
+    if (entry.payer === undefined || this.#trySetResult(entry, result)) return;
+    // The query may reuse its buffer during the next step.
+    const copy = new Uint8Array(result);
+    do yield;
+    while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
+  }
+
+  *#publish({ currentAtMs, entry, error, starting }: Outcome): Steps {
+    if (error !== undefined)
+      yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, error));
+    else {
+      const result = entry.result as SharedResult;
+      const notified = entry.isResultNew ? entry.subscriptions : starting;
+      entry.isResultNew = false;
+      yield* this.#notify(notified, ({ subscriber }) => subscriber.onResult(result));
     }
-    const result = entry.result as SharedResult;
-    const notified = result === oldResult ? starting : entry.subscriptions;
-    yield* this.#notify(notified, ({ subscriber }) => subscriber.onResult(result));
+    entry.isRefreshing = false;
+    entry.currentAtMs = currentAtMs;
   }
 
   /** Ends the payer's subscription if it has no room, so that the next one can try. */

@@ -48,6 +48,7 @@ const replicaOf = (solo: Started) =>
   ({
     limits: { commandBytesMax: 1_024 },
     barrier: async () => solo.slot,
+    confirm: () => undefined,
     proposeMany: (commands: Uint8Array[], sink: { result(i: number, bytes: unknown): void }) =>
       sink.result(0, solo.executeBytes(commands)[0]?.bytes),
   }) as never;

@@ -3,7 +3,7 @@ import { silentLogger } from '@rsl/core';
 import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, effect, type EffectContext, type EffectOptions } from '@rsl/machine';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 type Send = (n: number, context: EffectContext, node: number) => unknown;
 
@@ -134,6 +134,7 @@ test.each(['new', 'inherited'])(
       proposeMany: (...args: Parameters<typeof replica.proposeMany>) =>
         isDeposed || replica.proposeMany(...args),
       barrier: () => (isDeposed ? new Promise(() => {}) : replica.barrier('linearizable')),
+      confirm: () => replica.confirm(),
     } as unknown as typeof replica;
     if (age === 'inherited') await commands.send(500);
     await run(
@@ -151,3 +152,35 @@ test.each(['new', 'inherited'])(
     expect(new Set(nodes.slice(nodes.indexOf(successor)))).toEqual(new Set([successor]));
   },
 );
+
+test('effects keep up while each confirmation takes a round trip', async () => {
+  const { group, leader, load, pending, run } = await startGroup(30);
+  vi.spyOn(group.replica(leader), 'confirm').mockImplementation(() => wait(30));
+  await run(() => {});
+  expect(await load(2_000)).toBeLessThan(0.25 * 2_000);
+  await until('no effect to be pending', () => pending() === 0);
+});
+
+test.each(['new', 'inherited'])('a %s effect starts only once it is confirmed', async (age) => {
+  const { commands, group, leader, run } = await startGroup(2);
+  const pending: { resolve(): void; reject(error: Error): void }[] = [];
+  vi.spyOn(group.replica(leader), 'confirm').mockImplementation(
+    () => new Promise((resolve, reject) => pending.push({ resolve, reject })),
+  );
+  const sent: number[] = [];
+  if (age === 'inherited') await commands.send(2);
+  await run((n) => sent.push(n));
+  if (age === 'new') await commands.send(2);
+  await wait(1_000);
+  pending.shift()?.reject(new Error('timed out'));
+  await wait(1_000);
+  await commands.send(1);
+  await wait(1_000);
+  expect(sent).toEqual([]);
+  pending.shift()?.resolve();
+  await wait(1_000);
+  expect(sent).toEqual([1, 2]);
+  pending.shift()?.resolve();
+  await wait(1_000);
+  expect(sent).toEqual([1, 2, 3]);
+});
