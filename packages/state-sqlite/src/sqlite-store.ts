@@ -79,6 +79,9 @@ export class SqliteStore implements Store {
   /** The saves that have begun, and have neither ended nor been canceled. */
   readonly #saves = new Set<Generator<unknown>>();
 
+  /** `open` refuses any other version. */
+  readonly runtimeParts: readonly string[] = [`SQLite ${sqliteVersion}`];
+
   /** Keeps handlers from ending the transaction, which would stop every replica. */
   readonly facade: SqlDatabase = Object.freeze({
     run: this.run.bind(this),

@@ -71,6 +71,7 @@ export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
   readonly coreModuleUrl = coreModuleUrl;
   readonly version: number;
+  readonly runtimeParts: readonly string[];
   readonly codec: MachineCodec;
   readonly releases: MachineReleases;
   readonly watchdog: ReleaseCopies['watchdog'];
@@ -130,6 +131,7 @@ export class RunningMachine implements StateMachine {
       this.open = () => this.#open();
       this.close = () => this.#storage.close();
     }
+    this.runtimeParts = [...(this.#store?.runtimeParts ?? []), ...(copies.externalVersions ?? [])];
     const onThrown = mapStack.bind(undefined, active);
     const transactions = new TransactionRunner(this.#state, new StagedWork(work), onThrown);
     this.#transactions = transactions;

@@ -28,6 +28,8 @@ export interface ReleaseCopies {
   readonly ids: readonly ReleaseId[];
   /** The ID that the own code has where it runs without a copy. */
   readonly uncopied?: ReleaseId;
+  /** The packages that stay outside the copy of `own`, as in `sharp 0.33.1`. */
+  readonly externalVersions?: readonly string[];
   /** Returns undefined without such a copy. Throws RSL_INCOMPATIBLE if the copy cannot load. */
   load(id: ReleaseId): LoadedRelease | undefined;
   /** Is called with the error of a call that has reached its time limit. */

@@ -15,6 +15,11 @@ export interface Store {
   /** If present, handlers get this instead of the store, so they cannot call the members below. */
   readonly facade?: object;
   /**
+   * Names the software that can change the results, as in `['SQLite 3.50.4']`. While this differs
+   * between voters, answers wait until a quorum has the same outcome. It is read before `open`.
+   */
+  readonly runtimeParts?: readonly string[];
+  /**
    * Returns the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history
    * matches the log, execution resumes after its slot. Otherwise the replica replaces the state
    * with a snapshot, or fails with RSL_WRONG_STATE if it can get none.
@@ -115,6 +120,9 @@ export function checkStore(value: object): Store {
   }
   if (workMethods.some((name) => typeof store.work?.[name] !== 'function'))
     throw new InvalidOptionError('store.work', `expected a WorkStore; ${guideAdvice}`);
+  const { runtimeParts = [] } = store;
+  if (!Array.isArray(runtimeParts) || runtimeParts.some((part) => typeof part !== 'string'))
+    throw new InvalidOptionError('store.runtimeParts', 'expected an array of strings');
   if (usedStores.has(store)) {
     const problem = 'returns the same object on every call, so replicas would share it';
     throw new InvalidOptionError('store', `${problem}. Create the object inside the function`);

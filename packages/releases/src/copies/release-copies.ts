@@ -20,6 +20,7 @@ import {
 } from '@rsl/machine/internal';
 import { CopyFiles, type SharedCopyFiles } from './copy-files.ts';
 import { type Copy, moduleError, nodeMajor } from './copy.ts';
+import { listExternalVersions } from './external-versions.ts';
 import { type Imports, importAll } from './imports.ts';
 import { findUnmetNeeds, listNeeds } from './library-needs.ts';
 import { type LoadError, loadCopy } from './load-copy.ts';
@@ -37,6 +38,7 @@ interface OwnRelease {
   readonly copy: Copy;
   /** The releases that are in memory, by ID: this one, and the earlier ones that were needed. */
   readonly all: Map<string, Release>;
+  readonly externalVersions?: readonly string[];
 }
 
 /** The nodes of one machine, such as the groups of a host, share its copy. */
@@ -64,7 +66,8 @@ async function createOwnRelease(
   const copy = { ...made, needs: listNeeds(made, imports) };
   try {
     const loaded = loadCopy(copy, { file, imports, matchesSources: true });
-    return { file, copy, all: new Map([[copy.id, { copy, loaded }]]) };
+    const externalVersions = listExternalVersions(copy.requests, file, external);
+    return { file, copy, all: new Map([[copy.id, { copy, loaded }]]), externalVersions };
   } catch (error) {
     const { cause, file: faultyFile = file, message } = error as LoadError;
     throw moduleError(file, message + graph.explain(faultyFile, external), cause);
@@ -99,7 +102,7 @@ export async function openCopies(
 }
 
 async function copiesAround(
-  { all, copy: own, file }: OwnRelease,
+  { all, copy: own, externalVersions = [], file }: OwnRelease,
   files: CopyFiles | undefined,
   logger: Logger,
 ): Promise<ReleaseCopies> {
@@ -128,6 +131,7 @@ async function copiesAround(
   };
   return {
     own: own.id,
+    externalVersions,
     ids: [...new Set([own.id, ...stored.keys()])],
     load(id) {
       if (unmetNeeds.has(id)) throw unmetNeedsError(id, unmetNeeds.get(id) ?? []);

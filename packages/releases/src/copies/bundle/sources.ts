@@ -61,7 +61,7 @@ function packageAt(folder: string): Package | undefined {
   return { folder, name: typeof name === 'string' ? name : basename(folder), version, isOwn };
 }
 
-function readManifest(folder: string): Record<string, unknown> {
+export function readManifest(folder: string): Record<string, unknown> {
   try {
     return { ...JSON.parse(fs.readFileSync(join(folder, 'package.json'), 'utf8')) };
   } catch {
