@@ -6,6 +6,7 @@
 export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/election-api.ts';
 export type { ElectionStatus } from './paxos/election/policy.ts';
 export type { Alarm } from './ports/alarm.ts';
+export type { RecentOutcome, RecentOutcomes } from './ports/recent-outcomes.ts';
 export type { SlotWatchdog, UnfinishedSlot } from './ports/slot-watchdog.ts';
 export type { SkipObjection, SkipProgress, SkipSlotOptions } from './api/skips.ts';
 export * from './api/api.ts';

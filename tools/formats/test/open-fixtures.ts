@@ -117,7 +117,8 @@ export async function checkNodeFixture(version: string, kind: LogKind): Promise<
   const expected = history.replaceAll(former, address).replace('["', `["${former}","`);
   await expect.poll(readHistory).toBe(expected);
   // The marker of a slow slot may be there for a moment.
-  expect(fs.readdirSync(dataDir).filter((name) => name !== 'executing-slot')).toEqual(names);
+  const isAdded = (name: string): boolean => ['executing-slot', 'recent-outcomes'].includes(name);
+  expect(fs.readdirSync(dataDir).filter((name) => !isAdded(name))).toEqual(names);
 
   const client = connect({ addresses: [address], machine: valuesMachine, auth: user });
   await client.commands.add({ amount: 1 }, patiently);

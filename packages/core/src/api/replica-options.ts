@@ -10,6 +10,7 @@ import type { ConfigChangePart, SnapshotsPart } from '../ports/optional-parts.ts
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
+import type { RecentOutcomes } from '../ports/recent-outcomes.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 
@@ -58,6 +59,11 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
+  /**
+   * Extends the replay check to the last slots before a crash, while this replica is the only voter
+   * and its state is in memory. `startNode` passes a file in its data directory.
+   */
+  readonly recentOutcomes?: RecentOutcomes | undefined;
   /** From @rsl/snapshot. All members or none need it; to add it, see docs/guide/upgrades.md. */
   readonly snapshots?: SnapshotsPart | undefined;
   /** From @rsl/config-change. Like `snapshots`, it is needed on all members or on none. */

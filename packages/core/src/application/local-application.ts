@@ -30,6 +30,7 @@ import type {
   SnapshotsServiceContext,
 } from '../ports/optional-parts.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { RecentOutcomes } from '../ports/recent-outcomes.ts';
 import type { CommandCodec, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { createVersionReader } from '../proposals/version-reader.ts';
 import { describeRuntime } from '../system/runtime-text.ts';
@@ -73,6 +74,7 @@ export interface LocalApplicationOptions {
   /** What the slots in the log produced when this replica first executed them. */
   readonly outcomes?: RecordedOutcomes | undefined;
   readonly acceptMismatchAt?: Slot | undefined;
+  readonly recentOutcomes?: RecentOutcomes | undefined;
   /** What the state machine's `open` has returned, if it has that method. */
   readonly position?: OpenedPosition | undefined;
   /** Commands are refused while this heap, or the heap of another voter, is full. */
@@ -137,7 +139,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   ) {
     const { self, runId, limits, skip, clock, heap, stateMachine, metrics } = options;
     this.#options = options;
-    this.emit = options.emit;
+    this.emit = (event, payload) => {
+      if ('membership' in payload) this.#runner.journal.onMembership(payload.membership);
+      options.emit(event, payload);
+    };
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
     this.costs = new CommandCosts(stateMachine.codec?.forEachCall?.bind(stateMachine.codec));
@@ -641,6 +646,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
     this.#heapGuard?.stop();
+    this.#runner.journal.close();
     this.#sharedHeap?.sessionTables.delete(this.#runner.sessions);
     this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
@@ -670,6 +676,7 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
   const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
+    recent: options.recentOutcomes,
     runtime: describeRuntime(stateMachine.runtimeParts),
     unfinishedSlot: stateMachine.watchdog?.unfinished?.slot,
     divergence: recordedDivergence,

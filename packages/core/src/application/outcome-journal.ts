@@ -24,7 +24,9 @@ import {
   withdrawSkipAdvice,
 } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts';
+import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { RecentOutcome, RecentOutcomes } from '../ports/recent-outcomes.ts';
 import type { Releases } from '../ports/state-machine.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 import { isSameRuntime } from '../system/runtime-text.ts';
@@ -50,6 +52,7 @@ export interface JournalOptions {
    */
   readonly isOffline?: boolean;
   readonly recorded?: RecordedOutcomes | undefined;
+  readonly recent?: RecentOutcomes | undefined;
   /** See `describeRuntime`. Given only by a replica, which may then be on probation. */
   readonly runtime?: string;
   /** The slot in which an earlier process has ended, if known. All before it have executed. */
@@ -72,6 +75,10 @@ export class OutcomeJournal {
   /** The records of a new generation must outlast the older ones that they supersede. */
   #retainThrough: Slot = 0;
   #pending: OutcomeRun[] = [];
+  /** What earlier processes noted about the slots after the last record, and on which runtime. */
+  readonly #noted: { readonly runtime: string; readonly bySlot: Map<Slot, RecentOutcome> };
+  /** True while the group has no other voter that could reveal a changed result. */
+  #takesNotes = false;
   /** Set only offline, and only until a mismatch has been accepted. */
   #divergence: RecordedDivergence | undefined;
   /** The number of slots whose outcomes have matched their record. */
@@ -87,6 +94,19 @@ export class OutcomeJournal {
     this.#jsRuntime = runtime ?? jsRuntime.describe();
     const previous = newestRecordedRange(this.#recorded)?.jsRuntime ?? this.#jsRuntime;
     this.#isOnProbation = runtime !== undefined && !isSameRuntime(previous, runtime);
+    const recent = options.recent?.read() ?? { runtime: '', outcomes: [] };
+    const lastRecordedSlot = this.#lastRecordedSlot;
+    const notes = recent.outcomes.filter(({ slot }) => slot > lastRecordedSlot);
+    this.#noted = { runtime: recent.runtime, bySlot: new Map(notes.map((one) => [one.slot, one])) };
+  }
+
+  onMembership(membership: Membership): void {
+    this.#takesNotes = this.#options.recent !== undefined && votersOf(membership).length === 1;
+  }
+
+  close(): void {
+    this.#takesNotes = false;
+    this.#options.recent?.close();
   }
 
   endProbation(): void {
@@ -104,6 +124,8 @@ export class OutcomeJournal {
 
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
   discard(): void {
+    this.#noted.bySlot.clear();
+    this.#options.recent?.clear();
     if (this.#recorded.through === 0) return;
     this.#retainThrough = this.#recorded.through;
     this.#generation += 1;
@@ -160,9 +182,10 @@ export class OutcomeJournal {
   }
 
   /** Call right after `slot` has executed. Throws ReplayMismatchError. */
-  onExecuted(slot: Slot, outcomesHash: number): void {
+  onExecuted(slot: Slot, outcomesHash: number, valueChecksum = 0): void {
     const checksum = checksumOf(outcomesHash);
-    const mismatch = this.#findMismatch(slot, checksum);
+    const noted = this.#noted.bySlot.size === 0 ? 0 : this.#takeNote(slot, valueChecksum);
+    const mismatch = this.#findMismatch(slot, checksum, noted);
     if (mismatch !== undefined) {
       if (slot !== this.#options.acceptMismatchAt) throw mismatch;
       this.#options.onMismatchAccepted?.(mismatch);
@@ -174,8 +197,19 @@ export class OutcomeJournal {
       // An accepted skip in a gap of the records changes the recorded slots after that gap.
       this.#discardFrom(slot);
     }
+    if (this.#takesNotes && noted !== checksum) {
+      const note = { slot, valueChecksum: valueChecksum >>> 0, outcomesChecksum: checksum };
+      this.#options.recent?.write(note, this.#jsRuntime);
+    }
     this.hasUnprovenSlots = this.#isOnProbation;
     this.#record(slot, checksum, this.#jsRuntime);
+  }
+
+  /** Returns the noted checksum of the slot's outcomes, or 0 if there is none for this value. */
+  #takeNote(slot: Slot, valueChecksum: number): number {
+    const note = this.#noted.bySlot.get(slot);
+    this.#noted.bySlot.delete(slot);
+    return note?.valueChecksum === valueChecksum >>> 0 ? note.outcomesChecksum : 0;
   }
 
   #record(slot: Slot, checksum: number, runtime: string): void {
@@ -189,15 +223,15 @@ export class OutcomeJournal {
     run.checksums.push(checksum);
   }
 
-  #findMismatch(slot: Slot, checksum: number): ReplayMismatchError | undefined {
-    const expected = recordedChecksumOf(this.#recorded, slot);
+  #findMismatch(slot: Slot, checksum: number, noted = 0): ReplayMismatchError | undefined {
+    const expected = recordedChecksumOf(this.#recorded, slot) || noted;
     let kind: MismatchKind = this.#options.divergence === undefined ? 'changed' : 'diverged';
     if (expected === 0 || expected === checksum) {
       if (!this.#isUnverifiable(slot, expected)) return undefined;
       kind = 'unverifiable';
     } else if (checksum === skippedChecksum) kind = 'skipped';
     const suspects = this.#releases?.describeSlotsAfter(slot - 1);
-    const original = recordedRuntimeOf(this.#recorded, slot);
+    const original = recordedRuntimeOf(this.#recorded, slot) || this.#noted.runtime;
     const current = isSameRuntime(original, this.#jsRuntime) ? original : this.#jsRuntime;
     const jsRuntimes = { original, current };
     return new ReplayMismatchError({ kind, slot, suspects, jsRuntimes });

@@ -401,7 +401,7 @@ export class StateMachineRunner {
   /** Adds what a slot has produced to the journal and to the running checksums. */
   #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
     const hash = isUsableBatch ? this.#hashOutcomes(slot) : 0;
-    this.journal.onExecuted(slot, hash);
+    this.journal.onExecuted(slot, hash, value.checksum);
     this.checksums.add(value.checksum, hash);
   }
 

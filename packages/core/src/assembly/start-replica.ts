@@ -147,6 +147,8 @@ async function assemble<C, R>(
       runId: host.runId,
       skip: skips.agreed,
       acceptMismatchAt,
+      // A state on disk has committed a slot before it answers, and does not execute it again.
+      recentOutcomes: position === undefined ? options.recentOutcomes : undefined,
       position,
       memoryBytesMax: resolved.offers.memoryBytesMax,
       heap,

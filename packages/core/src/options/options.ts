@@ -97,6 +97,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   skip: true,
   skipWithout: true,
   acceptMismatchAt: true,
+  recentOutcomes: true,
   snapshots: true,
   configChange: true,
   groupVersionMax: true,

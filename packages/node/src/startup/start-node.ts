@@ -31,6 +31,7 @@ import {
 import { OwnAddressUpdater } from '../membership/own-address.ts';
 import { prepareMachine } from './node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
+import { recentOutcomesIn } from '../storage/recent-outcomes-file.ts';
 import { checkDataFormats, resolveStorage, type Storage } from '../storage/storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';
 
@@ -111,6 +112,7 @@ export async function assembleNode(
     self: id,
     stateMachine,
     heap: resolveHeap(options),
+    recentOutcomes: dataDir === undefined ? undefined : recentOutcomesIn(dataDir, logger, shared),
     log,
     ...(shared ? { sharedTransport: shared.transport } : ownEngineOptions(options, log, network)),
     snapshots,
