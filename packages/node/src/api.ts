@@ -70,6 +70,7 @@ export type SharedReplicaOptions = Omit<
   | 'snapshots'
   | 'group'
   | 'heap'
+  | 'recentOutcomes'
   | 'log'
   | 'peers'
   | 'sharedTransport'

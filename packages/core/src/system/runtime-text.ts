@@ -11,11 +11,12 @@ const bytesMax = 230;
 
 /** `machineParts` is `StateMachine.runtimeParts`. Parts that do not fit are named by a checksum. */
 export function describeRuntime(machineParts: readonly string[] = []): string {
-  const parts = [...jsRuntime.listLibraries(), ...machineParts];
+  const toAscii = (part: string): string => part.replaceAll(/[^ -~]/g, '?');
+  const parts = [...jsRuntime.listLibraries(), ...machineParts.map(toAscii)];
   const textOf = (count: number): string =>
     `${jsRuntime.describe()}; ${parts.slice(0, count).join(', ')}`;
   let count = parts.length;
-  while (count > 0 && Buffer.byteLength(textOf(count)) > bytesMax) count -= 1;
+  while (count > 0 && textOf(count).length > bytesMax) count -= 1;
   if (count === parts.length) return textOf(count);
   const checksum = crc32(Buffer.from(parts.slice(count).join())).toString(16);
   return `${textOf(count)}, other packages ${checksum}`;

@@ -11,13 +11,13 @@ const accept = acceptMismatchAt ? { acceptMismatchAt: Number(acceptMismatchAt) }
 const node = await startNode({ machine, dataDir: 'data', log: ${JSON.stringify(log)}, ...accept });
 const patiently = { timeoutMs: 100_000 };
 if (action === 'write') {
-  for (let i = 0; i < 3; i += 1) await node.commands.run(undefined, patiently);
+  for (let i = 0; i < 3; i += 1) await node.commands.run(i === 2, patiently);
   process.kill(process.pid, 'SIGKILL');
 }
 console.log(JSON.stringify(await node.queries.read(undefined, patiently)));
 await node.close();`;
 
-const source = machineSource('new Date(0).getHours()');
+const source = machineSource('argument ? new Date(0).getHours() : 0');
 
 test.each([
   ['with a module', source],
@@ -37,6 +37,6 @@ test('an operator can accept the other results', async () => {
   await expect(app.exec('main.js', 'UTC', 'write')).rejects.toMatchObject({ signal: 'SIGKILL' });
   const { stderr } = await app.exec('main.js', 'Asia/Tokyo', 'read').catch((error) => error);
   const [, slot = ''] = /replaying slot (\d+)/.exec(stderr) ?? [];
-  expect((await app.exec('main.js', 'Asia/Tokyo', 'read', slot)).stdout).toBe('[9,9,9]\n');
-  expect((await app.exec('main.js', 'Asia/Tokyo', 'read')).stdout).toBe('[9,9,9]\n');
+  expect((await app.exec('main.js', 'Asia/Tokyo', 'read', slot)).stdout).toBe('[0,0,9]\n');
+  expect((await app.exec('main.js', 'Asia/Tokyo', 'read')).stdout).toBe('[0,0,9]\n');
 });
