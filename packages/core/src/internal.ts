@@ -4,7 +4,7 @@ export type { PacedQueries } from './api/paced-queries.ts';
 export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { publishSpan, spanChannel } from './api/spans.ts';
-export { readConfirmed } from './application/confirmed-read.ts';
+export { readConfirmed } from './application/answers/confirmed-read.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, ImageReader, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';

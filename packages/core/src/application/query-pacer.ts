@@ -9,7 +9,7 @@ import type { Clock } from '../ports/clock.ts';
 import { lateCallError, LateCalls, type WaitingCall } from '../proposals/late-calls.ts';
 import { timeoutOf } from '../proposals/proposal-api.ts';
 import { AbortListeners } from '../system/abort-listeners.ts';
-import { readConfirmed } from './confirmed-read.ts';
+import { readConfirmed } from './answers/confirmed-read.ts';
 import type { LocalApplication } from './local-application.ts';
 
 type PacedApplication = Pick<

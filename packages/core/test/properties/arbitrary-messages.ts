@@ -217,16 +217,16 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     release: releaseId,
     missingRelease: releaseId,
     checksums: fc.option(checksumHistory, { nil: undefined }),
-    agreement: fc.option(
-      fc.record({
-        runtime: fc.string({ maxLength: 255 }),
-        standing: fc.constantFrom('answering', 'holding', 'probation', 'disputed'),
-        startedThrough: u64,
-        mixedThrough: u64,
-      }),
-      { nil: undefined },
-    ),
+    agreement: fc.record({
+      runtime: fc.string({ maxLength: 255 }),
+      standing: fc.constantFrom('answering', 'holding', 'probation', 'disputed'),
+      startedThrough: u64,
+      mixedThrough: u64,
+    }),
   }),
+);
+
+export const confirmMessage = fc.oneof(
   fc.record({ kind: kind('confirm-request'), through: u64 }),
   fc.record({ kind: kind('confirm-reply'), recordedThrough: u64, checksums: checksumHistory }),
 );

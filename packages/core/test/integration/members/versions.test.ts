@@ -225,7 +225,13 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
 });
 
 test('a status with fields that a later version has appended is readable', () => {
-  const reply = replyOf({ protocolVersion: 2 });
+  const agreement = {
+    runtime: 'a',
+    standing: 'holding',
+    startedThrough: 2,
+    mixedThrough: 1,
+  } as const;
+  const reply = { ...replyOf({ protocolVersion: 2 }), agreement };
   const request = {
     kind: 'status-request',
     id: reply.requestId,

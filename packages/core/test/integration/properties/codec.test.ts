@@ -7,7 +7,7 @@ import { type EngineMessage, readEngineMessage } from '../../../src/codec/engine
 import { messageKinds, readMessage, writeMessage } from '../../../src/codec/message-codec.ts';
 import { isRslError } from '../../../src/errors/errors.ts';
 import type { Message } from '../../../src/paxos/messages.ts';
-import { message, statusMessage } from '../../properties/arbitrary-messages.ts';
+import { confirmMessage, message, statusMessage } from '../../properties/arbitrary-messages.ts';
 import { encodeReferenceFrame, recomputeChecksum } from '../../properties/reference-encoder.ts';
 import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';
 
@@ -221,3 +221,13 @@ test(
   },
   propertyTimeoutMs,
 );
+
+test('a request or reply for a confirmation round-trips', () => {
+  fc.assert(
+    fc.property(confirmMessage, (input) => {
+      const frame = Buffer.from(frameOfEngineMessage(input));
+      expect(frame.equals(frameOfEngineMessage(decodeStatus(frame) as EngineMessage))).toBe(true);
+    }),
+    propertyRuns(207, 50),
+  );
+});

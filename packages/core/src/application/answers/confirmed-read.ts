@@ -1,5 +1,5 @@
 /** Holds the outcome of a read until the replica may reveal it; see `Replica.confirm`. */
-import type { CallOptions, Replica } from '../api/api.ts';
+import type { CallOptions, Replica } from '../../api/api.ts';
 
 /**
  * Calls `read` now, and returns its result or throws its error, through a promise if the replica
