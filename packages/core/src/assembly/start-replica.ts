@@ -161,7 +161,7 @@ async function assemble<C, R>(
     const starting = host.connect(applicationOptions, instrumentation);
     const application = (opened.application = starting.application);
     const { engine, progress } = application;
-    const chosen = snapshots && chooseRepair(host.log, context.self, resolved.installed.jsRuntime);
+    const chosen = snapshots && chooseRepair(host.log, context.self, resolved.installed.runtime);
     // The operator may overrule a recorded outcome without a quorum.
     const isOverruled = chosen === 'replace-if-agreed' && acceptMismatchAt !== undefined;
     const repair = isOverruled ? 'rebuild' : chosen;

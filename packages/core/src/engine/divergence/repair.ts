@@ -9,6 +9,7 @@ import type { ReplicaId } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Repair } from '../../ports/optional-parts.ts';
+import { isSameRuntime } from '../../system/runtime-text.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { StatusPoller } from '../members/status-poller.ts';
 import type { RecoveredState } from '../recovery.ts';
@@ -31,7 +32,7 @@ export function chooseRepair(log: Log, self: ReplicaId, runtime: string): Repair
   if (original === '') return 'rebuild';
   // A caller may have received the recorded outcome, so only a quorum of others may overrule it.
   const canBeOverruled = new Quorum(membership).isMetBy(others);
-  return original !== runtime && canBeOverruled ? 'replace-if-agreed' : undefined;
+  return !isSameRuntime(original, runtime) && canBeOverruled ? 'replace-if-agreed' : undefined;
 }
 
 interface RepairMonitorDeps extends EngineContext {
@@ -50,7 +51,7 @@ export class RepairMonitor {
 
   constructor(deps: RepairMonitorDeps) {
     this.#deps = deps;
-    this.#repair = chooseRepair(deps.recovered, deps.self, deps.installed.jsRuntime);
+    this.#repair = chooseRepair(deps.recovered, deps.self, deps.installed.runtime);
   }
 
   get #isWaiting(): boolean {
