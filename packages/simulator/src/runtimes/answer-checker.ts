@@ -54,12 +54,17 @@ export class AnswerChecker {
       check(!this.#notExecutedIds.has(id), () => `command ${id} executed, despite its error`);
       ids.add(id);
     }
-    for (const answer of this.#answers) {
-      const { head, id = 0, kind } = answer;
-      const final = head.length === 0 ? emptyHead : entries[head.length - 1];
-      check(final?.digest === head.digest && !(kind === 'error' && ids.has(id)), () => {
-        return `an answer changed: the final history lacks the ${describe(answer)}`;
-      });
-    }
+    const lost = this.findMissingFrom(entries);
+    check(lost === undefined, () => `an answer changed: the final history lacks the ${lost}`);
+  }
+
+  /** Describes the first answer that does not fit `entries`, if there is one. */
+  findMissingFrom(entries: readonly Entry[]): string | undefined {
+    const ids = new Set(entries.map(({ id }) => id));
+    const missing = this.#answers.find(({ head, id = 0, kind }) => {
+      const entry = head.length === 0 ? emptyHead : entries[head.length - 1];
+      return entry?.digest !== head.digest || (kind === 'error' && ids.has(id));
+    });
+    return missing && describe(missing);
   }
 }

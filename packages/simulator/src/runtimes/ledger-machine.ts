@@ -50,6 +50,11 @@ interface Ledger {
 
 export const emptyHead: Head = { length: 0, digest: 0, slot: 0 };
 
+function outcomeOf({ id, kind }: Append, dialect: number): number | 'refused' {
+  if (kind === 'refused' || (kind === 'parsed' && id % 3 === dialect)) return 'refused';
+  return 4 * id + (kind === 'computed' ? dialect : 0);
+}
+
 function headOf({ entries }: Ledger): Head {
   const { digest, length, slot } = entries.at(-1) ?? emptyHead;
   return { length, digest, slot };
@@ -62,9 +67,9 @@ export function defineLedger({ dialect }: Runtime, onDependent: (slot: Slot) => 
     const { effects, slot } = context;
     const previous = headOf(state);
     if (kind === 'computed' || kind === 'parsed') onDependent(slot);
-    if (kind === 'refused' || (kind === 'parsed' && id % 3 === dialect))
+    const value = outcomeOf(call, dialect);
+    if (value === 'refused')
       throw new ApplicationError('refused', 'the entry is refused', { ...previous, slot });
-    const value = 4 * id + (kind === 'computed' ? dialect : 0);
     const digest = (Math.imul(previous.digest, 0x01_00_01_93) + value) >>> 0;
     const head = { length: previous.length + 1, digest, slot };
     state.entries.push({ ...head, id, hasEffect });

@@ -49,6 +49,14 @@ export class RuntimeMember {
     this.runtime = runtime;
   }
 
+  /** True if the group lists this member with a log that it has lost. */
+  get needsRenewal(): boolean {
+    const status = this.running?.enter(() => this.node?.status());
+    return (
+      status?.members.some(({ id, store }) => id === this.id && store !== status.store) ?? false
+    );
+  }
+
   start(runtime: Runtime = this.runtime): void {
     const { log, mode, onStarted } = this.#options;
     log(`starts on ${runtime.name}`);

@@ -2,13 +2,14 @@
 import { isRslError, type RslError } from '@rsl/core';
 import { CheckFailedError } from '../checkers/check.ts';
 import type { Callers } from './callers.ts';
+import { checkBackups, hasIrreconcilableRecords } from './last-resort.ts';
 import { type Runtime, runtimes } from './ledger-machine.ts';
 import type { RuntimeGroup } from './runtime-group.ts';
 import type { RuntimeMember } from './runtime-member.ts';
 
 const pollMs = 100;
 /** How long a difference must stay, with all members running, before the operator acts on it. */
-const patienceMs = 3_000;
+const patienceMs = 2_000;
 
 export class RuntimeOperator {
   readonly #group: RuntimeGroup;
@@ -69,6 +70,7 @@ export class RuntimeOperator {
     const { timeline, world } = group;
     const deadlineMs = world.nowMs + 40_000;
     let actedAtMs = world.nowMs;
+    let hasGoneBack = false;
     for (;;) {
       const errors = await this.#probe();
       if (errors.size === 0) return this.#checkHistories();
@@ -77,8 +79,10 @@ export class RuntimeOperator {
         const text = ['the group did not recover', ...timeline.describeNodes(), ...lines];
         throw new CheckFailedError('liveness', text.join('\n  '));
       }
-      if (world.nowMs - actedAtMs >= patienceMs && (await this.#tryGoBack(errors)))
-        actedAtMs = world.nowMs;
+      if (world.nowMs - actedAtMs >= patienceMs) {
+        if (hasGoneBack && hasIrreconcilableRecords(group.voters)) return checkBackups(group);
+        if (await this.#tryGoBack(errors)) [actedAtMs, hasGoneBack] = [world.nowMs, true];
+      }
       await timeline.advance(2 * pollMs);
     }
   }
