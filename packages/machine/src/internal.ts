@@ -17,6 +17,7 @@ export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
 export { checkSavedState } from './storage/check-saved-state.ts';
 export { readSavedItems, type StateVisitor, walkSavedState } from './storage/saved-state.ts';
+export { mixLeaf, mixPrimitive } from './state/checksum.ts';
 export type { ContainerKind } from './values/value-walker.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';

@@ -107,6 +107,9 @@ export const wrapReleases = (releases: Releases, overrides: Partial<Releases>): 
   get slotChecksum() {
     return releases.slotChecksum;
   },
+  get hashesStore() {
+    return releases.hashesStore === true;
+  },
 });
 
 export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;

@@ -15,7 +15,7 @@ import { checkForeignKeys } from './schema.ts';
 import { type Item, ItemLoader, openView, saveItems } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
 import { bindParameters, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
-import { StatementRunner } from './statement-runner.ts';
+import { type Execute, StatementRunner } from './statement-runner.ts';
 
 interface Connection {
   readonly db: Database.Database;
@@ -100,30 +100,31 @@ export class SqliteStore implements Store {
   /** Runs one statement. Returns how many rows it has itself inserted, updated or deleted. */
   run(sql: string, ...parameters: SqlParameter[]): number {
     const values = bindParameters(parameters);
-    return this.#execute(sql, (statement, isData) => {
-      const { changes } = statement.run(...values);
-      return isData ? changes : 0;
-    });
+    return this.#execute(sql, values, (statement, isData) =>
+      countChanges(statement, values, isData),
+    );
   }
 
   /** Runs one statement, and returns its first row, with a field for each column. */
   get<Row = Record<string, SqlValue>>(sql: string, ...parameters: SqlParameter[]): Row | undefined {
     const values = bindParameters(parameters);
-    const row = this.#execute(sql, (statement) =>
+    const result = this.#execute(sql, values, (statement, isData) =>
       // A write reports some violations only after its last row.
       statement.reader && statement.readonly
         ? statement.get(...values)
-        : this.#readAll(statement, values)[0],
+        : this.#readAll(statement, values, isData),
     );
-    return readRow(row) as Row | undefined;
+    const row: unknown = Array.isArray(result) ? result[0] : result;
+    return readRow(typeof row === 'number' ? undefined : row) as Row | undefined;
   }
 
   /** Runs one statement, and returns all of its rows. */
   all<Row = Record<string, SqlValue>>(sql: string, ...parameters: SqlParameter[]): Row[] {
     const values = bindParameters(parameters);
-    return this.#execute(sql, (statement) => this.#readAll(statement, values)).map(
-      readRow,
-    ) as Row[];
+    const rows = this.#execute(sql, values, (statement, isData) =>
+      this.#readAll(statement, values, isData),
+    );
+    return typeof rows === 'number' ? [] : (rows.map(readRow) as Row[]);
   }
 
   /** Runs statements that are separated by semicolons, such as those of a migration. */
@@ -131,18 +132,18 @@ export class SqliteStore implements Store {
     for (const sql of splitStatements(script)) this.all(sql);
   }
 
-  #readAll(statement: Database.Statement, values: unknown[]): unknown[] {
+  /** For a statement without columns, returns how many rows it has changed. */
+  #readAll(statement: Database.Statement, values: unknown[], isData: boolean): unknown[] | number {
     if (statement.reader) return readRows((this.#cursor = statement.iterate(...values)));
-    statement.run(...values);
-    return [];
+    return countChanges(statement, values, isData);
   }
 
-  #execute<T>(sql: string, use: (statement: Database.Statement, isData: boolean) => T): T {
+  #execute<T>(sql: string, values: readonly unknown[], use: Execute<T>): T {
     // An offline edit runs statements without `begin`.
     this.#commitMigrationEarly();
     const { runner } = this.#connected();
     try {
-      return runner.run(sql, use);
+      return runner.run(sql, values, use);
     } catch (error) {
       throw this.#statementErrorOrFault(error);
     }
@@ -244,6 +245,11 @@ export class SqliteStore implements Store {
     } catch (error) {
       throw this.#statementErrorOrFault(error);
     }
+  }
+
+  /** Covers the text, the parameters and the changed row count of each write since `begin`. */
+  writeChecksum(): number {
+    return this.#connected().runner.writeChecksum;
   }
 
   /** Keeps the changes of a call. */
@@ -398,6 +404,12 @@ function createPrivateFile(file: string): void {
       // The file does not exist yet, or another account owns it and has chosen to share it.
     }
   }
+}
+
+/** After any other statement than one of data, SQLite reports the count of an earlier one. */
+function countChanges(statement: Database.Statement, values: unknown[], isData: boolean): number {
+  const { changes } = statement.run(...values);
+  return isData ? changes : 0;
 }
 
 function readRows(cursor: Iterable<unknown>): unknown[] {

@@ -17,10 +17,16 @@ import {
 } from './schema.ts';
 import { syntaxOf, tokenize, withoutQuotes } from './sql-tokens.ts';
 import { checkStatement, namesRank, type StatementFacts } from './statement-rules.ts';
+import { analyzeText, mixWrite, type StatementText } from './write-checksum.ts';
 
 interface Prepared extends StatementFacts {
   readonly statement: Database.Statement;
+  /** Set by the first write. */
+  text?: StatementText;
 }
+
+/** Executes a statement. For a write, returns its rows, or how many rows it has changed. */
+export type Execute<T> = (statement: Database.Statement, isData: boolean) => T;
 
 const preparedStatementsMax = 500;
 /** Once a table has this row ID, SQLite picks new ones at random, or reports a full disk. */
@@ -49,6 +55,8 @@ export class StatementRunner {
   isMigrating = false;
   /** True if a statement has written since `begin`. */
   hasWritten = false;
+  /** The checksum of the statements that have written since `begin`. */
+  writeChecksum = 0;
 
   constructor(db: Database.Database) {
     this.#db = db;
@@ -64,6 +72,7 @@ export class StatementRunner {
   begin(): void {
     this.own('SAVEPOINT handler').run();
     this.#hasCachedChanges = this.hasWritten = false;
+    this.writeChecksum = 0;
   }
 
   rollBack(savepoint: 'handler' | 'statement'): void {
@@ -79,7 +88,7 @@ export class StatementRunner {
   }
 
   /** Passes the statement to `use`. If this throws, the statement has had no effect. */
-  run<T>(source: string, use: (statement: Database.Statement, isData: boolean) => T): T {
+  run<T>(source: string, values: readonly unknown[], use: Execute<T>): T {
     const prepared = this.#prepare(source);
     const { kind, statement } = prepared;
     chargeSteps(statementSteps);
@@ -103,6 +112,10 @@ export class StatementRunner {
       if (this.#rowIdChecks.some((check) => check.get())) throw largestRowIdError();
       if (prepared.addsColumn) this.#checkAddedColumn(source);
       this.own('RELEASE statement').run();
+      const text = (prepared.text ??= analyzeText(source));
+      // RETURNING gives one row for each changed row.
+      const changedRows = Array.isArray(result) ? result.length : Number(result);
+      this.writeChecksum = mixWrite(this.writeChecksum, { text, values, changedRows });
       return result;
     } catch (error) {
       // A fault of the disk may have ended the whole transaction.

@@ -21,7 +21,7 @@ import { ImageStream } from './image-stream.ts';
 
 export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
-  readonly #machine: Pick<StateMachine, 'load' | 'open' | 'save'>;
+  readonly #machine: Pick<StateMachine, 'load' | 'save'>;
   /** The images whose state machine iterators have yet to end. */
   readonly #openImages = new Set<ImageStream>();
   #isLoading = false;
@@ -30,7 +30,7 @@ export class LocalReplicatedState implements ReplicatedState {
 
   constructor(
     runner: StateMachineRunner,
-    machine: Pick<StateMachine, 'load' | 'open' | 'save'>,
+    machine: Pick<StateMachine, 'load' | 'save'>,
     heap?: Heap,
   ) {
     this.#heap = heap;
@@ -108,19 +108,11 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.sessions.hasAllResults;
   }
 
-  /**
-   * True if the state machine persists its own state. Its images never include the running
-   * checksums: a restarted replica does not re-execute the log, so it could not recompute them, and
-   * its images would differ from those of its peers.
-   */
-  get #isPersistent(): boolean {
-    return this.#machine.open !== undefined;
-  }
-
   save(purpose: 'snapshot' | 'comparison' = 'snapshot'): ImageStream {
     requires(() => this.canSave, 'image-1: all parts of an image reflect the same slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
-    const omitsChecksums = purpose === 'comparison' || this.#isPersistent;
+    // Checksums that a restart has reset would make this image differ from those of the peers.
+    const omitsChecksums = purpose === 'comparison' || !this.#runner.hasCommonChecksums;
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
     const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
     const encoded = encodeImageHeader(header);

@@ -103,6 +103,8 @@ export class StateMachineRunner {
   readonly #skippedOffline: readonly Slot[];
   readonly stored: StoredState;
   readonly journal: OutcomeJournal;
+  /** The last slot that has switched to a release that hashes the store, from one that does not. */
+  #hashesStoreFrom: Slot = 0;
   #isVerifyingReplay: boolean;
   #isAwaitingSnapshot = false;
   /** True if the awaited snapshot supersedes the outcomes that this replica has recorded. */
@@ -155,6 +157,14 @@ export class StateMachineRunner {
   /** The total time spent executing slots that a restart would have to execute again. */
   get replayCostMs(): number {
     return this.stored.resumesAfterRestart ? 0 : (this.#machine.executionMs ?? 0);
+  }
+
+  /**
+   * True if all members have the same running checksums, whenever they have restarted. A state on
+   * disk does not execute old slots again, so it needs a release that stores the checksums.
+   */
+  get hasCommonChecksums(): boolean {
+    return this.stored.status === 'in-memory' || this.#machine.releases?.hashesStore === true;
   }
 
   get settings(): GroupSettings {
@@ -254,7 +264,9 @@ export class StateMachineRunner {
     this.#plan.settings = settings;
     this.#machine.releases?.activate(settings.release?.id);
     this.switchFailure = undefined;
-    this.checksums.restart(slot, checksums);
+    // A stored state that includes the slot has not been replaced, so only its own checksums apply.
+    if (slot <= this.stored.appliedThrough) this.#resumeChecksums(slot);
+    else this.checksums.restart(slot, checksums);
     this.timers.reset();
     this.#proposals.onSnapshotInstalled();
     if (settings.release?.number !== previous.release?.number) this.#resendCommands(previous);
@@ -322,9 +334,7 @@ export class StateMachineRunner {
     }
     const wasApplied = slot <= this.stored.appliedThrough;
     if (wasApplied) this.#checkApplied(slot, value, isUsableBatch && live);
-    // Restart the checksums if the state machine applied the slot before the replica started,
-    // because the results are then unknown.
-    if (wasApplied) this.checksums.restart(slot, undefined);
+    if (wasApplied) this.#resumeChecksums(slot);
     else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
@@ -360,6 +370,7 @@ export class StateMachineRunner {
     const plan = this.#plan;
     const { applicationVersion, release } = plan.settings;
     const releases = this.#releases;
+    const hadCommonChecksums = this.hasCommonChecksums;
     let failure: string | undefined;
     if (id === release?.id) releases.activate(id);
     else if (isSkipped) failure = `an operator has skipped slot ${plan.slot}`;
@@ -370,6 +381,7 @@ export class StateMachineRunner {
       releases.activate(id);
     else failure = 'see the log from before the restart';
     this.switchFailure = failure;
+    if (!hadCommonChecksums && this.hasCommonChecksums) this.#hashesStoreFrom = plan.slot;
     // After this snapshot, no replica needs the previous release, or the one that has failed.
     if (release?.id !== undefined && release.id !== id && !isSkipped) plan.requestSnapshot();
     const { memoryBytesMax, slot } = plan;
@@ -398,11 +410,27 @@ export class StateMachineRunner {
     this.#proposals.onSwitch(releaseStampOf(this.settings), recheck);
   }
 
+  /**
+   * Follows a slot that the machine applied before the start, and whose results are thus unknown.
+   * Stored checksums are used at once, because unknown ones would pass for equal to any peer's.
+   */
+  #resumeChecksums(slot: Slot): void {
+    const { appliedThrough, checksums } = this.stored;
+    this.checksums.restart(checksums === undefined ? slot : appliedThrough, checksums);
+  }
+
   /** Adds what a slot has produced to the journal and to the running checksums. */
   #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
     const hash = isUsableBatch ? this.#hashOutcomes(slot) : 0;
     this.journal.onExecuted(slot, hash, value.checksum);
-    this.checksums.add(value.checksum, hash);
+    if (slot !== this.#hashesStoreFrom) this.checksums.add(value.checksum, hash);
+    else this.checksums.restart(slot, this.#checksumsAfter(slot, value, hash));
+  }
+
+  /** The sums of a state on disk begin anew with its switch, as a member may lack the old ones. */
+  #checksumsAfter(slot: Slot, { checksum }: Value, hash: number): Checksums | undefined {
+    if (slot !== this.#hashesStoreFrom) return this.checksums.preview(checksum, hash);
+    return { values: checksum >>> 0, outcomes: hash >>> 0 };
   }
 
   /** Returns the hash of what the current batch has produced. */
@@ -461,7 +489,7 @@ export class StateMachineRunner {
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
     if (this.#plan.switch !== undefined) this.#switch(this.#plan.switch, isApplied, isSkipped);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
-    if (!isApplied && !isSkipped) return this.#executeBatch(slot);
+    if (!isApplied && !isSkipped) return this.#executeBatch(slot, value);
     // Execute no commands, but still update sessions as every other replica does.
     const expired = this.sessions.expire();
     if (isApplied) return;
@@ -492,7 +520,7 @@ export class StateMachineRunner {
     return { slot, timeMs, version, memoryBytesMax, history, live, requestSnapshot };
   }
 
-  #executeBatch(slot: Slot): void {
+  #executeBatch(slot: Slot, value: Value): void {
     const plan = this.#plan;
     this.#machine.execute(plan, this.#dispatcher);
     const { resultCount } = this.#dispatcher;
@@ -507,6 +535,10 @@ export class StateMachineRunner {
     // A state on disk commits in `endSlot`, and a restart does not execute a committed slot again.
     // So verify the slot first, or else the restart would continue from the wrong state.
     if (slot <= this.journal.recordedThrough) this.journal.verify(slot, this.#hashOutcomes(slot));
+    if (this.stored.status !== 'in-memory' && this.hasCommonChecksums) {
+      const running = this.#checksumsAfter(slot, value, this.#hashOutcomes(slot));
+      plan.history = this.stored.historyOf(slot, value.checksum, running);
+    }
     this.#machine.endSlot?.(this.#copyContext());
     this.timers.onExecuted(plan);
   }

@@ -6,7 +6,11 @@
  * batch that it executed last. A batch holds its leader's timestamp and ballot, and the random IDs
  * of the processes that sent its commands, so only one log has that batch in that slot. This
  * resembles the way in which Raft matches two logs by the term of one entry.
+ *
+ * If the release hashes the store's writes, the history ends with the running checksums. A restart
+ * then continues them, and so cannot hide that the state differs from another member's.
  */
+import type { Checksums } from '../codec/checksum-history.ts';
 import { InvalidOptionError, messageOf, RslError } from '../errors/errors.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import { checkInteger } from '../options/check-integer.ts';
@@ -18,6 +22,10 @@ import type { StateMachine, StoredPosition } from '../ports/state-machine.ts';
  * 0. It stores slot 1 with it, so as not to pass for empty, although that slot may not exist yet.
  */
 export const incompleteResetHistory = 'incomplete reset';
+
+const checksumsSuffix = /\+([\da-f]{8})([\da-f]{8})$/;
+
+const toHex = (checksum: number): string => (checksum >>> 0).toString(16).padStart(8, '0');
 
 /** A position as a byte-level `StateMachine` may report it. */
 export type OpenedPosition = Partial<StoredPosition> & { readonly slot: Slot };
@@ -99,8 +107,17 @@ export class StoredState {
   }
 
   /** Returns the history of the state after `slot`, given the checksum of that slot's value. */
-  historyOf(slot: Slot, checksum: number): string {
-    return `${this.#group}/${slot}/${(checksum >>> 0).toString(16).padStart(8, '0')}`;
+  historyOf(slot: Slot, checksum: number, running?: Checksums): string {
+    const suffix =
+      running === undefined ? '' : `+${toHex(running.values)}${toHex(running.outcomes)}`;
+    return `${this.#group}/${slot}/${toHex(checksum)}${suffix}`;
+  }
+
+  /** The running checksums after the stored slot, if the machine has stored them. */
+  get checksums(): Checksums | undefined {
+    const [, values, outcomes] = checksumsSuffix.exec(this.position.history ?? '') ?? [];
+    if (values === undefined || outcomes === undefined) return undefined;
+    return { values: Number.parseInt(values, 16), outcomes: Number.parseInt(outcomes, 16) };
   }
 
   /** True if the stored history names a batch. One that a load has left behind does not. */
@@ -110,7 +127,8 @@ export class StoredState {
 
   /** True if the stored history is that of the value with this checksum in the stored slot. */
   matches(checksum: number): boolean {
-    return this.position.history === this.historyOf(this.position.slot, checksum);
+    const { history, slot } = this.position;
+    return history?.replace(checksumsSuffix, '') === this.historyOf(slot, checksum);
   }
 
   /**

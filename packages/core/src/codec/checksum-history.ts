@@ -92,6 +92,14 @@ export class ChecksumHistory {
     this.#record(slot);
   }
 
+  /** Returns what `latest` will be after `add` with these arguments. */
+  preview(valueChecksum: number, outcomesHash: number): Checksums | undefined {
+    if (!this.isComplete) return undefined;
+    const seed = mixHash(0, (this.through + 1) | 0);
+    const values = (this.#values + mixHash(seed, valueChecksum)) >>> 0;
+    return { values, outcomes: (this.#outcomes + mixHash(seed, outcomesHash)) >>> 0 };
+  }
+
   #record(slot: Slot): void {
     this.through = slot;
     for (let level = 0; level < strides.length; level += 1) {

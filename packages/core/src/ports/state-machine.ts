@@ -449,6 +449,11 @@ export interface Releases {
    */
   readonly slotChecksum: number;
   /**
+   * True if `slotChecksum` covers the writes to a state on disk under the active release. The
+   * `history` that `endSlot` gets then includes the running checksums, and must be the one stored.
+   */
+  readonly hashesStore?: boolean;
+  /**
    * Names what has run after `slot`, for an error message: `the command add, migration 2`. May omit
    * what has run only after `through`.
    */

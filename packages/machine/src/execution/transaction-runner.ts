@@ -28,6 +28,8 @@ export class TransactionRunner {
   readonly #onThrown: OnThrown;
   /** The checksum of the current slot's transactions so far. */
   checksum = 0;
+  /** See `LoadedRelease.hashesSql`. */
+  hashesStore = false;
 
   constructor(state: Transactions, staged: StagedWork, onThrown: OnThrown) {
     this.#onThrown = onThrown;
@@ -51,7 +53,8 @@ export class TransactionRunner {
     if (refusal !== undefined) throw refusal;
     leaveHandler();
     this.staged.throwIfRefused();
-    this.addToChecksum(this.staged.commit(mixPrimitive(this.#state.commit(), summary)));
+    const writes = this.#state.commit(this.hashesStore);
+    this.addToChecksum(this.staged.commit(mixPrimitive(writes, summary)));
   }
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */

@@ -76,6 +76,11 @@ export class MachineReleases implements Releases {
     this.available = uncopied === undefined ? ids : [...ids, uncopied];
   }
 
+  get hashesStore(): boolean {
+    const { code, isChosen } = this.#parts.active;
+    return isChosen && code.hashesSql === true;
+  }
+
   checkDurableLog(logger: Logger): void {
     const { copies, own } = this.#parts.active;
     if (copies.storesNothing !== true) return;
@@ -98,11 +103,12 @@ export class MachineReleases implements Releases {
   }
 
   activate(id: ReleaseId | undefined): void {
-    const { active, changes, work } = this.#parts;
+    const { active, changes, transactions, work } = this.#parts;
     if (id !== undefined) this.check(id);
     active.use(id === undefined ? active.own : active.load(id));
     this.unusedFields = [];
     active.isChosen = id !== undefined;
+    transactions.hashesStore = this.hashesStore;
     work.setEarly(active.code.isEarly === true);
     work.setDefinition(active.definition);
     changes.onReplaced();
@@ -123,9 +129,11 @@ export class MachineReleases implements Releases {
       transactions.addToChecksum(mixValue(0, initial));
     } else {
       this.stateVersion ||= 1; // A store that is still opening is empty.
+      transactions.hashesStore = release.hashesSql === true;
       const outcome =
         findVersionProblem(definition, this.stateVersion) ??
         withLimitsOf(release, () => this.#tryMigrate(release, slot));
+      transactions.hashesStore = this.hashesStore;
       if (typeof outcome === 'string') return outcome;
       ({ unusedFields } = outcome);
     }

@@ -9,8 +9,11 @@ export interface Transactions {
   begin(memoryBytesMax: number): object;
   /** If present, replaces `begin` for a switch of releases. */
   beginMigration?(): object;
-  /** Keeps the changes, and returns their checksum. If this throws, the caller must roll back. */
-  commit(): number;
+  /**
+   * Keeps the changes, and returns their checksum, which is 0 for a store unless `hashesStore`. If
+   * this throws, the caller must roll back.
+   */
+  commit(hashesStore: boolean): number;
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */
   rollBack(exception: unknown): void;
   /** Runs `query`, which cannot change the state. Its result must not hold parts of the state. */
@@ -69,10 +72,11 @@ export class StoreTransactions implements Transactions {
     return this.#store.facade ?? this.#store;
   }
 
-  commit(): number {
+  commit(hashesStore: boolean): number {
     if (this.#isMigrating) checkSynchronous('store.checkMigration', this.#store.checkMigration?.());
+    const checksum = hashesStore ? (this.#store.writeChecksum?.() ?? 0) : 0;
     this.#call('release');
-    return 0;
+    return checksum;
   }
 
   rollBack(exception: unknown): void {

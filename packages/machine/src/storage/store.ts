@@ -34,6 +34,11 @@ export interface Store {
   beginMigration?(): NotPromise;
   /** Runs before the `release` of a switch. An exception counts as one of the last migration. */
   checkMigration?(): NotPromise;
+  /**
+   * Runs before `release`. Returns a 32-bit checksum of the writes since `begin`, which replicas
+   * store and compare. It must be equal on all of them, so adding or changing it needs a new group.
+   */
+  writeChecksum?(): number;
   /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
   release(): NotPromise;
   /**
@@ -100,7 +105,13 @@ export const onDisk = <S extends Store>(): OnDisk<S extends { facade: infer F } 
   Object.freeze({ kind: 'on-disk' });
 
 const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
-const optionalMethods = ['beginMigration', 'checkMigration', 'watch', 'close'] as const;
+const optionalMethods = [
+  'beginMigration',
+  'checkMigration',
+  'writeChecksum',
+  'watch',
+  'close',
+] as const;
 const workMethods = ['values', 'set', 'delete', 'clear'] as const;
 const usedStores = new WeakSet<object>();
 

@@ -35,8 +35,8 @@ async function restart(id: number, runtime?: string): Promise<void> {
   await start(id, runtime);
 }
 
-async function createGroup(): Promise<void> {
-  [runtimes, faults] = [{ 1: 'A', 2: 'A', 3: 'B' }, 0];
+async function createGroup(secondRuntime = 'A'): Promise<void> {
+  [runtimes, faults] = [{ 1: 'A', 2: secondRuntime, 3: 'B' }, 0];
   group = new Group({ snapshots: { compareEverySlots: 0 }, machine: () => new RuntimeMachine() });
   for (const id of group.ids) await start(id);
   await group.replica(1).createGroup(group.ids.map(memberAt));
@@ -46,6 +46,7 @@ async function createGroup(): Promise<void> {
 
 const proposeSensitive = () => group.replica(1).propose(Uint8Array.of(sensitive));
 const isStopped = (id: number) => group.replica(id).status().state === 'stopped';
+const isDiverged = ({ kind }: { kind: string }) => kind === 'diverged';
 const refusesCalls = (id: number) =>
   group
     .replica(id)
@@ -126,8 +127,8 @@ test('an outvoted replica executes nothing while its peers are down', async () =
 });
 
 describe('after a difference without a verdict', () => {
-  async function disagree(): Promise<void> {
-    await createGroup();
+  async function disagree(secondRuntime?: string): Promise<void> {
+    await createGroup(secondRuntime);
     await group.snapshotsOf(3).saveNow();
     await group.stop(2);
     await group.leader();
@@ -148,10 +149,18 @@ describe('after a difference without a verdict', () => {
   });
 
   test('it keeps its own history until then', async () => {
-    await disagree();
+    await disagree('B');
     expect(group.snapshotDisk(3).snapshots.size).toBe(1);
     await restart(3, 'B');
-    await start(2, 'B');
+    await start(2);
     await until('replica 1 is outvoted', () => isStopped(1) && !refusesCalls(3));
+  });
+
+  test('`acceptMismatchAt` lets it do without a member that is lost', async () => {
+    await disagree();
+    const { message = '' } = group.replica(1).status().alarms.find(isDiverged) ?? {};
+    group.overrides.set(3, { acceptMismatchAt: Number(/ in slot (\d+)/.exec(message)?.[1]) });
+    await restart(3);
+    await expectRepair();
   });
 });
