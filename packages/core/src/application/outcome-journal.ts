@@ -1,7 +1,7 @@
 /**
  * Verifies each executed slot against what this replica recorded when it first executed the slot,
  * and records the slots that have no record yet. A slot's *outcomes* are its results and errors
- * and, for a machine from `defineMachine`, its effects and its writes to the state in memory.
+ * and, for a machine from `defineMachine`, its effects and its writes to the state.
  *
  * Without this check, a restart with an upgraded package or runtime could silently rewrite history.
  * Comparing checksums with peers cannot find that, because all peers may have the same upgrade.

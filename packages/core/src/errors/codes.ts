@@ -252,8 +252,8 @@ const descriptions = {
       'sets its snapshots aside and stops. If no quorum agrees, the replicas that disagree ' +
       'reject reads and new commands with this error.',
     action:
-      'Find the cause in the commands up to the slot that the message names, then follow ' +
-      '"Divergence" in docs/guide/operations.md.',
+      'Restart a replica that has stopped, which repairs it. Find the cause in the commands that ' +
+      'the message names; see "Divergence" in docs/guide/operations.md.',
   },
   RSL_REPLAY_MISMATCH: {
     class: 'ReplayMismatchError',

@@ -33,6 +33,6 @@ export class HandlerHistory {
     const names = [...new Set(ran)];
     const others = names.splice(shownNamesMax);
     if (others.length > 0) names.push(`${others.length} others`);
-    return names.join(', ') || 'no command or hook';
+    return names.join(', ') || 'no command or hook since its start';
   }
 }
