@@ -32,7 +32,7 @@ const main = `import { startNode } from '@rsl/node';
     order: (ms) => node.commands.order(ms, options),
     note: () => node.commands.note(undefined, options),
     days: () => node.queries.days(undefined, options),
-    save: async () => (await node.backup('backup' + id, options)).meta.digest,
+    save: async () => (await node.backup('backup' + id, options)).digest,
     close: () => node.close(),
     alarms: async () => node.status().alarms.map(({ kind }) => kind),
   };
