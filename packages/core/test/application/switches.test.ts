@@ -1,8 +1,9 @@
 /** Tests what a switch of releases does to the settings, the checksums and pending commands. */
 import { Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { withReleases } from '@rsl/fixtures/core/with-releases.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import { type OpenedPosition, StoredState } from '../../src/application/stored-state.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { ReleaseMonitor } from '../../src/engine/members/release-monitor.ts';
@@ -82,4 +83,48 @@ test('a release stays missing until a snapshot covers the switch to it', () => {
   expect(monitor.missing).toBe('b');
   monitor.onSnapshotInstalled(8);
   expect(monitor.missing).toBeUndefined();
+});
+
+describe('a state on disk, of which only release b hashes the writes,', () => {
+  const ids = ['a', 'a', 'b', 'b', 'b', 'b'];
+
+  function start(position: OpenedPosition = { slot: 0 }, differsIn = 0) {
+    const machine = withReleases('b');
+    const activate = (id?: string) => void Object.assign(machine.releases, { hashesStore: id === 'b' });
+    const member = { position };
+    Object.assign(machine.releases, { activate, switchTo: activate });
+    Object.assign(machine, { endSlot: (context: OpenedPosition) => (member.position = context) });
+    const stored = new StoredState('group', position);
+    if (position.slot > 0) stored.status = 'trusted';
+    const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
+    const runner = new StateMachineRunner(machine, 1, proposals, { stored });
+    const runThrough = (last: number) => {
+      for (let slot = runner.executedThrough + 1; slot <= last; slot += 1) {
+        Object.assign(machine.releases, { slotChecksum: Number(slot === differsIn) });
+        runner.execute(slot, batchWithSwitch(slot, slot - 1, ids[slot - 1] as string), false);
+      }
+      return { checksums: runner.checksums, position: member.position };
+    };
+    return runThrough;
+  }
+
+  test.each([1, 2, 3, 4, 5])('has the common checksums after a restart at slot %i', (slot) => {
+    const expected = start()(6);
+    const restarted = start(start()(slot).position)(6);
+    expect(expected.checksums.latest).toBeDefined();
+    expect(restarted.checksums.latest).toEqual(expected.checksums.latest);
+    expect(restarted.position.history).toBe(expected.position.history);
+  });
+
+  test('keeps the format of its history, and raises no alarm, until the switch', () => {
+    const before = start()(2);
+    expect(before.position.history).toMatch(/^group\/2\/[\da-f]{8}$/);
+    expect(before.checksums.compare(start()(3).checksums)).toBeUndefined();
+  });
+
+  test('cannot hide a difference at any point of a restart', () => {
+    const runThrough = start(start({ slot: 0 }, 4)(5).position);
+    for (const slot of [1, 4, 5, 6])
+      expect(runThrough(slot).checksums.compare(start()(6).checksums)?.difference).toBeDefined();
+  });
 });

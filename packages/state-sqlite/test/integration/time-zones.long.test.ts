@@ -143,3 +143,15 @@ test('a member without a verdict recovers on its previous zone', async () => {
   for (const member of [first, second, third]) await expectDays(member, 1);
   expect(third.failure).toBeUndefined();
 }, 300_000);
+
+test('a member that differs on probation rebuilds its database on its previous zone', async () => {
+  const { first, second, third } = await startGroup('UTC');
+  await third.call('close');
+  await first.call('order', midnight);
+  await second.kill();
+  await third.restart('Europe/Berlin');
+  await expect.poll(() => third.call('alarms'), patiently).toContain('diverged');
+  await third.call('close');
+  await third.restart('UTC');
+  for (const member of [first, third]) await expectDays(member, 1);
+}, 300_000);
