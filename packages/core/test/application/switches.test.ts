@@ -90,7 +90,8 @@ describe('a state on disk, of which only release b hashes the writes,', () => {
 
   function start(position: OpenedPosition = { slot: 0 }, differsIn = 0) {
     const machine = withReleases('b');
-    const activate = (id?: string) => void Object.assign(machine.releases, { hashesStore: id === 'b' });
+    const activate = (id?: string) =>
+      void Object.assign(machine.releases, { hashesStore: id === 'b' });
     const member = { position };
     Object.assign(machine.releases, { activate, switchTo: activate });
     Object.assign(machine, { endSlot: (context: OpenedPosition) => (member.position = context) });

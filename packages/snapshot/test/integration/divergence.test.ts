@@ -124,7 +124,13 @@ describe.each([
       await group.start(id);
     }
     await group.replica(1).createGroup(group.ids.map(memberAt));
-    while (group.replica(1).executedThrough < 10) await group.replica(1).propose(Uint8Array.of(0));
+    try {
+      while (group.replica(1).executedThrough < 10)
+        await group.replica(1).propose(Uint8Array.of(0));
+    } catch (error) {
+      // While the runtimes differ, a call fails if no quorum agrees on its result.
+      expect(error).toMatchObject({ cause: { code: 'RSL_DIVERGED' } });
+    }
     await until('replica 3 refuses calls', () => isStopped(3) || alarmsOf(3) === '3');
     const { alarms, reason } = group.replica(3).status();
     const { message = '' } = reason ?? alarms.find(({ kind }) => kind === 'diverged') ?? {};
