@@ -41,6 +41,7 @@ export type {
 export { testMachine } from './testing/test-machine.ts';
 export type { ResentQuery } from './execution/query-runner.ts';
 export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
+export { cache } from './guards/cache.ts';
 export { copyOf } from './state/view.ts';
 export { machineCodec } from './codec/machine-codec.ts';
 export type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';

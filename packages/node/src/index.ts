@@ -17,6 +17,7 @@ export {
   TransferError,
 } from '@rsl/core';
 export {
+  cache,
   type CommandContext,
   type Commands,
   copyOf,

@@ -3,14 +3,24 @@
  * inserted-checks.ts in `@rsl/releases`. Stored copies use these names, so none may change its
  * meaning.
  */
+import { types } from 'node:util';
+import { isRestoredAfterCall } from '../state/drafts.ts';
 import { builtInPrototypes } from './built-ins.ts';
-import { refuseIfInCall } from './determinism.ts';
+import { isCache } from './cache.ts';
+import { caughtErrors, checkCaught } from './caught-limits.ts';
+import { isTopLevel, refuseIfInCall } from './determinism.ts';
 import { pollTimeLimit } from './time-limit.ts';
 
 export const checkSupport = {
   pollTimeLimit,
   refuseIfInCall,
   builtInPrototypes,
+  caughtErrors,
+  checkCaught,
+  isCache,
+  isRestoredAfterCall,
+  isTopLevel,
+  nodeTypes: types,
   /** Is listed before any copy can have added a polyfill. */
   builtInNames: new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one))),
   /** The library can add the writes of a store to the checksums; see `LoadedRelease.hashesSql`. */

@@ -4,6 +4,7 @@ import os from 'node:os';
 import perfHooks from 'node:perf_hooks';
 import { AsyncGuards } from './async-guards.ts';
 import { noteBuiltIns } from './built-ins.ts';
+import { throwIfLimitCaught } from './caught-limits.ts';
 import {
   checkUse,
   currentPhase,
@@ -37,6 +38,8 @@ export class CopyGuards {
   readonly modules: Record<string, object>;
   /** `process` for the application's own files, in which an empty `env` would hide a mistake. */
   readonly ownProcess: object;
+  /** Precedes each call. The checks of the copy set it. */
+  beginCall: (() => void) | undefined;
   readonly #async = new AsyncGuards((path, guard) => this.#refuseAsync(path, guard));
 
   constructor() {
@@ -79,6 +82,7 @@ export class CopyGuards {
       return runSetUp({ name: 'its top-level code', isTopLevel: true, timeMs: 0, onRead }, run);
     } finally {
       noteBuiltIns(); // A polyfill is not the mistake of the call that loads it.
+      throwIfLimitCaught();
     }
   }
 

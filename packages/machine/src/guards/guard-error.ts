@@ -18,7 +18,10 @@ const advice = {
   key:
     'use a Map for keys that come from callers, or check them first. Use `Reflect.get` if you ' +
     'mean the method',
-  variable: 'keep changing data in the state, and make a cached value a top-level constant',
+  variable:
+    'keep changing data in the state, and copy a constant with `structuredClone` before you ' +
+    'change it. If no result depends on the data, declare it with `cache(...)`, as in ' +
+    '`const seen = cache(new Map())` or `const lazy = cache({ value: undefined })`',
   timeout:
     'make sure that every loop ends, and that no regular expression backtracks. If the call ' +
     'just has much to do, split it, or raise `queryTimeoutMs` on every node',

@@ -5,6 +5,7 @@
 import type { AnyDefinition, Schema } from '../definition/definition.ts';
 import { wrappedFunctions } from '../definition/handler-table.ts';
 import { restoreBuiltIns } from '../guards/built-ins.ts';
+import { forgetCaughtLimit, throwIfLimitCaught } from '../guards/caught-limits.ts';
 import { CopyGuards } from '../guards/copy-guards.ts';
 import {
   callRefusal,
@@ -37,6 +38,7 @@ export function definitionOfCopy(
   const create = (): Evaluation =>
     withPatchedGlobals('copy', () => {
       const guards = new CopyGuards();
+      forgetCaughtLimit();
       return { guards, definition: evaluate(guards) };
     });
   let forSlots = create();
@@ -163,8 +165,14 @@ function delegate(
     if (runningCodeKind() !== 'copy') return withPatches(first, second, third);
     if (found.guards !== current().guards) found = find(current());
     resetSteps(found.guards);
+    forgetCaughtLimit();
+    found.guards.beginCall?.();
     try {
-      return found.method.call(found.self, first, second, third);
+      try {
+        return found.method.call(found.self, first, second, third);
+      } finally {
+        throwIfLimitCaught();
+      }
     } catch (error) {
       // A full stack also fails `finally` blocks. Other groups of a host share this evaluation.
       if (findLimitError(error) !== undefined) found.guards.onAborted();

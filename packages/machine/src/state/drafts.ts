@@ -23,6 +23,10 @@ export class Draft extends View {
     return this.cell.data === undefined;
   }
 
+  get hasOriginal(): boolean {
+    return this.#original !== undefined;
+  }
+
   /** Notes the contents, and returns them unless they cannot be stored. */
   keepOriginal(): Contents | undefined {
     if (viewOf(this.value) !== undefined) return undefined; // It is a part of another state.
@@ -55,12 +59,23 @@ export class Draft extends View {
   }
 }
 
+/** The drafts of the running call, or of the latest one until they are restored. */
+let current: Drafts | undefined;
+
+/** True if the running call has stored `object`, so that a change of it reaches only the state. */
+export const isRestoredAfterCall = (object: object): boolean =>
+  current?.find(object)?.hasOriginal === true;
+
 /** The drafts of one call. */
 export class Drafts {
   /** In the order of their creation. */
   readonly all: Draft[] = [];
   /** Holds the first of `all`. It grows only when a search needs it. */
   #byValue: Map<object, Draft> | undefined;
+
+  constructor() {
+    current = this;
+  }
 
   add(draft: Draft): Draft {
     this.all.push(draft);
@@ -81,6 +96,7 @@ export class Drafts {
   }
 
   restoreOriginals(): void {
+    if (current === this) current = undefined;
     // Go backwards, because binary values may share memory.
     for (let draft; (draft = this.all.pop()) !== undefined; ) draft.restoreOriginal();
   }

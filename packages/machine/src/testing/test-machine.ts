@@ -30,6 +30,7 @@ import {
 } from '../work/work-commands.ts';
 import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from '../work/work-item.ts';
 import type { TestMachine, TestMachineOptions, TestTimer } from './api.ts';
+import { withModuleChecks } from './module-checks.ts';
 import { SlotExecutor } from './slot-executor.ts';
 
 type Calls = Record<string, (args: unknown, options?: QueryCallOptions) => Promise<unknown>>;
@@ -62,7 +63,7 @@ export async function testMachine(
   options: TestMachineOptions = {},
 ): Promise<unknown> {
   checkArguments(machine, options);
-  const tested = new TestedMachine(machine, options);
+  const tested = new TestedMachine(withModuleChecks(machine), options);
   await tested.start();
   return tested;
 }

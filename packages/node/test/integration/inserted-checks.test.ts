@@ -10,6 +10,8 @@ import { transformSync } from 'esbuild';
 import ts from 'typescript';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
+const importCache = "import { cache } from '@rsl/node';";
+
 const program = `
   let total = 0
   const add = (n) => total += n
@@ -144,7 +146,7 @@ test('what a package schedules while it loads never runs', async () => {
 });
 
 test('a command does not see what an endless query has failed to clean up', async () => {
-  const head = 'const modes = []; const leave = () => modes.pop();';
+  const head = `${importCache} const modes = cache([]); const leave = () => modes.pop();`;
   const loop = 'for (;;) state.values.includes(new Date(0))';
   const queries = `queries: { read(state) { modes.push(1); try { ${loop} } finally { leave() } } }`;
   const node = await new TestApp().start(machineSource('modes.length', head, queries));
@@ -153,7 +155,7 @@ test('a command does not see what an endless query has failed to clean up', asyn
 });
 
 test.each(['schema', 'query'])('a %s that is interrupted leaves no trace', async (kind) => {
-  const head = `const modes = [];
+  const head = `${importCache} const modes = cache([]);
     function match(value) {
       modes.push(1);
       try { return { value: /^(a+)+$/.test(value) }; } finally { modes.pop(); }
@@ -182,8 +184,8 @@ test('a refusal names the right line of TypeScript', async () => {
   await expect(node.commands.run('valueOf')).rejects.toThrow('chain.ts:3: run used "valueOf"');
 });
 
-test("the simulator finds data in a module's Map", async () => {
-  const head = 'const seen = new Map();';
+test('the simulator finds a cache that affects a result', async () => {
+  const head = `${importCache} const seen = cache(new Map());`;
   const id = '`${context.slot} ${context.offset}`';
   const source = machineSource(`seen.get(${id}) ?? seen.set(${id}, seen.size).get(${id})`, head);
   const { machine } = await new TestApp().deploy(source);
@@ -230,7 +232,7 @@ test('time does not end a query in a process that is being debugged', async () =
 });
 
 test('a replay with an empty cache gives the result that a warm one has acknowledged', async () => {
-  const head = `const costs = new Map();
+  const head = `${importCache} const costs = cache(new Map());
     function cost(n) {
       if (!costs.has(n)) { let i = 0; while (i < n) i += 1; costs.set(n, i); }
       return costs.get(n);

@@ -31,8 +31,308 @@ function leadsToBuiltIn(object: unknown, key: string, { builtInPrototypes }: Sup
 
 const identity = (value: unknown): unknown => value;
 
+/** What the library calls, unlike the other functions, which the inserted text calls. */
+export interface CheckHooks {
+  /** Follows the top-level code of the copy, and of each file that it requires. */
+  readonly __rslEndLoad: () => void;
+  readonly __rslBeginCall: () => void;
+}
+
+const isReference = (value: unknown): value is object =>
+  typeof value === 'function' || (typeof value === 'object' && value !== null);
+
+const prototypeOf = (object: object): object | null => Reflect.getPrototypeOf(object);
+
+/** The same names as in bundle/module-data-checks.ts. */
+const changingMethodName = new RegExp(
+  '^(push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|add|delete|clear|append|next|' +
+    'return|throw|resize|(set|write|swap|transfer|getOrInsert)\\w*)$',
+);
+
+/** Returns the built-in methods that change their `this`. */
+function listChangingMethods(): Set<unknown> {
+  const classes = [Array, Map, Set, WeakMap, WeakSet, Date, ArrayBuffer, DataView, Buffer];
+  const iterators = [[].values(), new Map().values(), new Set().values(), ''.matchAll(/./g)];
+  const prototypes = [
+    ...[...classes, Uint8Array, URLSearchParams].map(({ prototype }) => prototype as object),
+    ...[...iterators, Uint8Array.prototype, function* () {}.prototype].map(prototypeOf),
+  ] as object[];
+  return new Set(
+    prototypes.flatMap((prototype) =>
+      Object.getOwnPropertyNames(prototype)
+        .filter((name) => changingMethodName.test(name))
+        .map((name): unknown => Reflect.get(prototype, name)),
+    ),
+  );
+}
+
+/** The variables of one run of a file, a function or a block, by name. */
+class Scope {
+  variables: Record<string, () => unknown>;
+
+  constructor(variables: Scope['variables']) {
+    this.variables = variables;
+  }
+
+  /** Is called once, when loading has ended. */
+  takeValues(): [name: string, value: unknown][] {
+    const entries = Object.entries(this.variables);
+    this.variables = {};
+    return entries.map(([name, read]) => {
+      try {
+        return [name, read()];
+      } catch (error) {
+        if (error instanceof RangeError) throw error;
+        return [name, undefined]; // The code has not reached the declaration.
+      }
+    });
+  }
+}
+
+/** Returns the values of the private fields that one class has given to `object`. */
+type ReadFields = (object: object) => unknown[];
+
+/**
+ * Finds the *module data*: the scopes that the application's top-level code has entered, and the
+ * objects that their variables reach, except for caches and what those hold. That set is fixed when
+ * loading ends, so a call is refused on every replica or on none.
+ */
+class ModuleData {
+  /** For each object, the variable that reaches it. */
+  readonly names = new WeakMap<object, string>();
+  /** Each global or sticky regular expression, with its `lastIndex` after loading. */
+  readonly patterns: [RegExp, number][] = [];
+  hasBuffers = false;
+  /** The scopes that `collect` has not seen yet. */
+  readonly scopes: Scope[] = [];
+  /** The scopes that were entered to compute the argument of `cache`, by that argument. */
+  readonly scopesOfValues = new WeakMap<object, Scope[]>();
+  /** Has the application's classes, and their prototypes. */
+  readonly ownClasses = new WeakMap<object, ReadFields | undefined>();
+  readonly #support: Support;
+  readonly #values = new Map<Scope, unknown[]>();
+  readonly #weakMaps = new Set<WeakMap<object, unknown>>();
+
+  constructor(support: Support) {
+    this.#support = support;
+  }
+
+  collect(): void {
+    const reached = new Map<object, string>();
+    for (const scope of this.scopes.splice(0)) this.#addScope(scope, reached);
+    // A weak map cannot be listed, so each object is looked up in the weak maps found so far.
+    for (let count = -1; count < this.#weakMaps.size; ) {
+      count = this.#weakMaps.size;
+      this.#addReachable(reached);
+    }
+    const cached = new Map<object, string>();
+    for (const [object, name] of reached)
+      if (this.#support.isCache(object)) cached.set(object, name);
+    this.#addReachable(cached);
+    for (const [object, name] of reached) if (!cached.has(object)) this.#protect(object, name);
+    this.#values.clear();
+  }
+
+  #addScope(scope: Scope, reached: Map<object, string>): void {
+    const entries = scope.takeValues();
+    const values = entries.map(([, value]) => value);
+    this.#values.set(scope, values);
+    reached.set(scope, '');
+    for (const [name, value] of entries) {
+      if (!isReference(value) || reached.has(value)) continue;
+      reached.set(value, name);
+      // A compiler may have turned a class into a function.
+      const prototype: unknown = typeof value === 'function' && value.prototype;
+      if (isReference(prototype) && !this.ownClasses.has(prototype))
+        this.ownClasses.set(prototype, undefined);
+    }
+  }
+
+  #addReachable(reached: Map<object, string>): void {
+    for (const [object, name] of reached) {
+      const add = (value: unknown): void => {
+        if (isReference(value) && !reached.has(value)) reached.set(value, name);
+      };
+      this.scopesOfValues.get(object)?.forEach(add);
+      for (const weakMap of this.#weakMaps) add(WeakMap.prototype.get.call(weakMap, object));
+      if (this.#support.nodeTypes.isProxy(object)) continue;
+      if (object instanceof Scope) this.#values.get(object)?.forEach(add);
+      else this.#forEachPart(object, add);
+    }
+  }
+
+  /** Runs none of the application's code, and does not look into the instances of a package. */
+  #forEachPart(object: object, add: (value: unknown) => void): void {
+    const { builtInPrototypes, nodeTypes: types } = this.#support;
+    if (builtInPrototypes.has(object) || types.isModuleNamespaceObject(object)) return;
+    if (ArrayBuffer.isView(object)) {
+      // A small `Buffer` shares its memory with unrelated ones.
+      if (object.byteLength === object.buffer.byteLength) add(object.buffer);
+      return;
+    }
+    if (types.isWeakMap(object)) this.#weakMaps.add(object as WeakMap<object, unknown>);
+    if (types.isSet(object)) Set.prototype.forEach.call(object, add);
+    if (types.isMap(object))
+      for (const entry of Map.prototype.entries.call(object)) entry.forEach(add);
+    const prototype = prototypeOf(object);
+    // This covers `Object.create(defaults)`.
+    const hasClass = prototype !== null && Object.hasOwn(prototype, 'constructor');
+    if (!hasClass) add(prototype);
+    let isOpen = !hasClass || builtInPrototypes.has(prototype) || typeof object === 'function';
+    for (let owner: object | null = object; owner !== null; owner = prototypeOf(owner)) {
+      isOpen ||= this.ownClasses.has(owner);
+      this.ownClasses.get(owner)?.(object).forEach(add);
+    }
+    if (!isOpen) return;
+    // Listing the keys of a large array would be slow.
+    if (Array.isArray(object)) Object.values(object).forEach(add);
+    else
+      for (const key of Reflect.ownKeys(object))
+        add(Reflect.getOwnPropertyDescriptor(object, key)?.value);
+  }
+
+  #protect(object: object, name: string): void {
+    const { nodeTypes: types } = this.#support;
+    this.hasBuffers ||= types.isAnyArrayBuffer(object);
+    if (!types.isRegExp(object)) this.names.set(object, name);
+    else if (object.global || object.sticky) this.patterns.push([object, object.lastIndex]);
+  }
+}
+
+/** Returns the functions with which top-level code reports its variables and classes. */
+function createLoadChecks(data: ModuleData, { isTopLevel }: Support) {
+  const enter = (variables: Scope['variables']): Scope => {
+    const scope = new Scope(variables);
+    data.scopes.push(scope);
+    return scope;
+  };
+  return {
+    /** A scope that closures use starts with `__rslIsLoading() && __rslEnter({ a: () => a })`. */
+    __rslIsLoading: isTopLevel,
+    __rslEnter: enter,
+
+    /** Starts each class that top-level code defines. */
+    __rslClass: (target: { name: unknown; prototype: object }, readFields?: ReadFields): void => {
+      data.ownClasses.set(target, readFields).set(target.prototype, readFields);
+      enter({ [typeof target.name === 'string' ? target.name : 'a class']: () => target });
+    },
+
+    /** `cache(f())` becomes `cache(__rslOwn(__rslMark(), f()))`, to include the closures of `f`. */
+    __rslMark: (): number => data.scopes.length,
+    __rslOwn: (mark: number, value: unknown): unknown => {
+      if (isReference(value) && mark < data.scopes.length)
+        data.scopesOfValues.set(value, data.scopes.slice(mark));
+      return value;
+    },
+
+    __rslEndLoad: (): void => {
+      if (!isTopLevel()) data.collect();
+    },
+
+    /** A loop over `exec` is correct code, so a pattern is reset instead of being refused. */
+    __rslBeginCall: (): void => {
+      for (const [pattern, lastIndex] of data.patterns)
+        if (pattern.lastIndex !== lastIndex) pattern.lastIndex = lastIndex;
+    },
+  };
+}
+
+/** Returns the functions that refuse a change of module data. */
+function createChangeChecks(data: ModuleData, support: Support) {
+  const { builtInPrototypes, isRestoredAfterCall, refuseIfInCall } = support;
+  const { names } = data;
+  const methods = listChangingMethods();
+  const weakMethods: unknown[] = [WeakMap.prototype.set, WeakSet.prototype.add];
+  const { assign, defineProperties, defineProperty, setPrototypeOf } = Object;
+  /** These change their first argument, in ways that are put back for a stored constant. */
+  const writers: unknown[] = [assign, Reflect.set, Reflect.deleteProperty, Buffer.prototype.copy];
+  const definers: unknown[] = [defineProperty, defineProperties, setPrototypeOf];
+  definers.push(Reflect.defineProperty, Reflect.setPrototypeOf);
+
+  const nameOf = (object: unknown): string | undefined =>
+    names.get(object as object) ??
+    (data.hasBuffers && ArrayBuffer.isView(object) ? names.get(object.buffer) : undefined);
+
+  const refuse = (object: unknown): void =>
+    refuseIfInCall('variable', `changed the module data in ${nameOf(object)}, which is not saved`);
+
+  function checkChange(object: unknown): unknown {
+    if (nameOf(object) !== undefined && !isRestoredAfterCall(object as object)) refuse(object);
+    return object;
+  }
+
+  /** Compilers keep private fields in weak maps, and the entry of a new instance ends with it. */
+  const isNewInstance = (key: unknown): boolean =>
+    isReference(key) && !names.has(key) && !builtInPrototypes.has(prototypeOf(key) as object);
+
+  function checkMethod(object: unknown, method: unknown, first?: unknown): void {
+    if (!methods.has(method) || (weakMethods.includes(method) && isNewInstance(first))) return;
+    checkChange(object);
+  }
+
+  return {
+    /** `object.key = value` becomes `__rslChange(object).key = value`. */
+    __rslChange: checkChange,
+
+    /** `object.add(a)` becomes `__rslMethod(object, 'add', a).add(a)`, if `a` is a variable. */
+    __rslMethod: (object: unknown, key: unknown, first?: unknown): unknown => {
+      if (nameOf(object) !== undefined)
+        checkMethod(object, Reflect.get(object as object, key as string), first);
+      return object;
+    },
+
+    /** `object[key]()` becomes `__rslHold(object)[__rslMethodKey(__rslHeld(), key)]()`. */
+    __rslMethodKey: (object: unknown, key: unknown): unknown => {
+      if (typeof key === 'string' && nameOf(object) !== undefined)
+        checkMethod(object, Reflect.get(object as object, key));
+      return key;
+    },
+
+    /** `method.call(object)` becomes `method.call(__rslThis(method, object))`. */
+    __rslThis: (method: unknown, object: unknown): unknown => {
+      if (nameOf(object) !== undefined) checkMethod(object, method);
+      return object;
+    },
+
+    /** `assign(object)` becomes `assign(__rslTarget(assign, object))`. */
+    __rslTarget: (callee: unknown, object: unknown): unknown => {
+      if (nameOf(object) === undefined) return object;
+      if (definers.includes(callee)) refuse(object);
+      return writers.includes(callee) ? checkChange(object) : object;
+    },
+
+    /** Like `__rslAssign`, for a closure's variable. `scope` is false if a call has created it. */
+    __rslAssignIn: (scope: Scope | false, name: string): typeof identity => {
+      if (scope !== false && names.has(scope))
+        refuseIfInCall('variable', `assigned to the closure variable ${name}, which is not saved`);
+      return identity;
+    },
+
+    /** Puts a check before an expression. */
+    __rslAfter: (_check: unknown, value: unknown): unknown => value,
+  };
+}
+
+/** Returns the functions that keep a `catch` from hiding a limit of the runtime. */
+function createCatchChecks({ caughtErrors, checkCaught }: Support) {
+  const deliberate = new WeakSet<object>();
+  return {
+    /** Each `catch` starts with `__rslErrors.unchecked++; __rslCaught(error)`. */
+    __rslErrors: caughtErrors,
+    __rslCaught: (error: unknown): void =>
+      checkCaught(deliberate.has(error as object) ? undefined : error),
+
+    /** Wraps `new RangeError()`, which is no limit, whatever its message. */
+    __rslDeliberate: (error: object): object => {
+      deliberate.add(error);
+      return error;
+    },
+  };
+}
+
 export function createChecks(support: Support): Record<string, unknown> {
   const { builtInNames, pollTimeLimit, refuseIfInCall } = support;
+  const data = new ModuleData(support);
   let held: unknown;
 
   function checkKey(object: unknown, key: string): void {
@@ -41,6 +341,10 @@ export function createChecks(support: Support): Record<string, unknown> {
   }
 
   return {
+    ...createLoadChecks(data, support),
+    ...createChangeChecks(data, support),
+    ...createCatchChecks(support),
+
     /** Starts each function and each iteration of a loop. */
     __rslPoll: pollTimeLimit,
 

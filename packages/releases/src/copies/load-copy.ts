@@ -29,7 +29,7 @@ import { earlyChecks } from './early-checks.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
-import type { createChecks } from './inserted-checks.ts';
+import type { CheckHooks, createChecks } from './inserted-checks.ts';
 import { hashesSqlIn } from './library-needs.ts';
 import { findOwnContext } from './own-context.ts';
 import { CopySourceMap, type SourcePosition } from './source-map.ts';
@@ -140,8 +140,14 @@ class CopyScript {
   }
 
   #run(guards: CopyGuards): void {
-    const load = (run: () => void, path?: string): void =>
+    const checks = this.#loadChecks();
+    // The checks of an earlier release may lack these.
+    const hooks = checks as Partial<CheckHooks>;
+    guards.beginCall = hooks.__rslBeginCall;
+    const load = (run: () => void, path?: string): void => {
       guards.load(run, (source, refusal, guard) => this.#checkRead(source, refusal, guard, path));
+      hooks.__rslEndLoad?.();
+    };
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
       Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
@@ -149,7 +155,7 @@ class CopyScript {
     const scope: Record<string, unknown> = {
       ...parameters,
       ...createFileLoaders(load),
-      ...this.#loadChecks(),
+      ...checks,
       require,
       [variables.meta]: metaOf(importedFileName),
       [variables.moduleMeta]: metaOf(basename(this.#options.file)),

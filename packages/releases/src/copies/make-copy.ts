@@ -19,6 +19,8 @@ import { completeSourceMap } from './source-map.ts';
 export interface MadeCopy {
   readonly copy: Omit<Copy, 'needs'>;
   readonly graph: ImportGraph;
+  /** The variables that seem to need `cache`, as in `prices in shop.ts`. */
+  readonly undeclaredCaches: readonly string[];
 }
 
 let lastCopy: Promise<unknown> = Promise.resolve();
@@ -86,7 +88,10 @@ class CopyMaker {
       requests: bundle.requests,
       map: completeSourceMap(bundle.map, sources.folder, (file) => sources.isOwn(file)),
     };
-    return { copy, graph: bundle.graph };
+    const undeclaredCaches = [...this.#bundler.undeclaredCaches]
+      .flatMap(([file, names]) => names.map((name) => `${name} in ${file}`))
+      .sort();
+    return { copy, graph: bundle.graph, undeclaredCaches };
   }
 
   /** Starts from the source, because a built file would give each build another release ID. */

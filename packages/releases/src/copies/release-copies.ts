@@ -39,6 +39,8 @@ interface OwnRelease {
   /** The releases that are in memory, by ID: this one, and the earlier ones that were needed. */
   readonly all: Map<string, Release>;
   readonly externalVersions?: readonly string[];
+  /** The variables that seem to need `cache`, until they have been logged. */
+  readonly undeclaredCaches?: string[];
 }
 
 /** The nodes of one machine, such as the groups of a host, share its copy. */
@@ -61,13 +63,14 @@ async function createOwnRelease(
     const advice = 'Set `module: import.meta.url`, and deploy that file with the application';
     throw moduleError(module, `cannot be copied: ${messageOf(cause)}. ${advice}`, cause);
   }
-  const { copy: made, graph } = await makeCopy(file, source, external);
+  const { copy: made, graph, undeclaredCaches } = await makeCopy(file, source, external);
   const imports = await importAll(made.requests, file);
   const copy = { ...made, needs: listNeeds(made, imports) };
   try {
     const loaded = loadCopy(copy, { file, imports, matchesSources: true });
     const externalVersions = listExternalVersions(copy.requests, file, external);
-    return { file, copy, all: new Map([[copy.id, { copy, loaded }]]), externalVersions };
+    const all = new Map([[copy.id, { copy, loaded }]]);
+    return { file, copy, all, externalVersions, undeclaredCaches: [...undeclaredCaches] };
   } catch (error) {
     const { cause, file: faultyFile = file, message } = error as LoadError;
     throw moduleError(file, message + graph.explain(faultyFile, external), cause);
@@ -97,6 +100,7 @@ export async function openCopies(
   shared?: SharedCopyFiles,
 ): Promise<ReleaseCopies | undefined> {
   const own = await ownReleaseOf(machine);
+  if (logger !== silentLogger) warnOfCaches(logger, own?.undeclaredCaches?.splice(0) ?? []);
   const files = dataDir === undefined ? undefined : new CopyFiles(dataDir, shared);
   return own && withUncopied(await copiesAround(own, files, logger), definitionOf(machine));
 }
@@ -164,6 +168,15 @@ function unmetNeedsError(id: string, needs: readonly string[]): RslError {
     `this member needs the release ${id}, which uses ${needs.join(' and ')}, but the installed ` +
       'packages of RSL lack that; start the member with its previous packages again. To roll ' +
       'RSL back, first deploy code that does not use that, and save a snapshot on each member',
+  );
+}
+
+function warnOfCaches(logger: Logger, variables: readonly string[]): void {
+  if (variables.length === 0) return;
+  logger.warn(
+    { event: 'undeclared-cache', variables },
+    "functions change these variables of the machine's module, which fails a command or a query; " +
+      'keep the data in the state, or declare a cache, as in `const seen = cache(new Map())`',
   );
 }
 

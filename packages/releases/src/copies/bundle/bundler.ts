@@ -67,6 +67,8 @@ const commonOptions = {
 } satisfies Esbuild.BuildOptions;
 
 export class Bundler {
+  /** For each of the application's files, the variables that seem to need `cache`. */
+  readonly undeclaredCaches = new Map<string, readonly string[]>();
   readonly #esbuild: typeof Esbuild;
   readonly #sources: Sources;
   readonly #external: readonly string[];
@@ -155,7 +157,9 @@ export class Bundler {
       declarations += `var ${variables.process}=${variables.ownProcess};`;
     const contents = await this.#edit(file, (code) => {
       const offset = /^\uFEFF?(#!.*\r?\n)?/.exec(code)?.[0].length ?? 0;
-      return insertText(file, code, [{ offset, text: declarations }, ...findChecks(code)]);
+      const { insertions, undeclaredCaches } = findChecks(code);
+      this.undeclaredCaches.set(relative(sources.folder, file), undeclaredCaches);
+      return insertText(file, code, [{ offset, text: declarations }, ...insertions]);
     });
     // The build reports a syntax error, with its place.
     return contents === undefined ? { contents: text, loader } : { contents, loader: 'js' };

@@ -1,6 +1,6 @@
 /** Finds the places where the functions of a file assign to its top-level variables. */
-import type { AnyNode, Program } from 'acorn';
-import { loadDependency } from '../dependencies.ts';
+import type { AnyNode } from 'acorn';
+import type { Scope } from 'eslint-scope';
 
 /** The temporaries and the caches of template literals that TypeScript, Babel and SWC generate. */
 const generatedName = /^(_[a-z]\d*|_ref\d*|_\w*\$[\w$]*|_?templateObject_?\d*)$/;
@@ -17,9 +17,7 @@ export interface Names {
 const isFunction = (node: AnyNode | null | undefined): boolean =>
   node?.type.includes('Function') === true;
 
-export function resolveNames(program: Program): Names {
-  const options = { ecmaVersion: 2025, sourceType: 'module', ignoreEval: true } as const;
-  const { scopes } = loadDependency('eslint-scope').analyze(program as never, options);
+export function resolveNames(scopes: readonly Scope[]): Names {
   const names = { assigned: new Set<AnyNode>(), holders: new Set<AnyNode>() };
   for (const reference of scopes.flatMap(({ references }) => references)) {
     const { from, identifier, resolved } = reference;
@@ -39,7 +37,7 @@ export function resolveNames(program: Program): Names {
   return names;
 }
 
-function isGenerated(use: AnyNode, name: string, declaration: AnyNode | undefined): boolean {
+export function isGenerated(use: AnyNode, name: string, declaration: AnyNode | undefined): boolean {
   if (declaration === undefined) return false;
   // A helper such as `__assign` or `_typeof` replaces itself in its first call. Its name may be
   // minified.
