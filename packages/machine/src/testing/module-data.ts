@@ -14,6 +14,8 @@ const itemsMax = 5_000;
 const testFile = /\.(test|spec)\.\w+$|[\\/]__(mocks|tests)__[\\/]/;
 /** The variables of Istanbul's counters. */
 const coverageName = /^(cov_|__cov)/;
+/** The temporaries and the caches of template literals that compilers generate. */
+const generatedName = /^(_[a-z]\d*|_ref\d*|_\w*\$[\w$]*|_?templateObject_?\d*)$/;
 
 export interface ModuleData {
   /** The objects to compare, each with the variable that reaches it. */
@@ -91,8 +93,9 @@ export class ModuleDataFinder {
     for (const [name, value] of read()) {
       if (coverageName.test(name)) continue;
       this.#add(value, name);
-      // Reading variables is slow. Compilers start the names of their own with an underscore.
-      if (name.startsWith('_') || !mayAssign(source, name)) continue;
+      // A compiler's helper may replace itself in its first call.
+      if (generatedName.test(name) || typeof value === 'function') continue;
+      if (!mayAssign(source, name)) continue; // Reading variables is slow.
       const readOne = (): unknown[] => [read().find(([other]) => other === name)?.[1]];
       this.#data.hidden.push({ name, read: readOne });
     }

@@ -94,7 +94,7 @@ function removeFromIndexes(state: State, issue: Issue): void {
 }
 
 /** Not replicated: each node counts its own evaluations, and only `boardEvaluations` reads this. */
-const evaluations = { board: 0 };
+const evaluations = cache({ board: 0 });
 
 export const tracker = defineMachine({
   module: import.meta.url,
