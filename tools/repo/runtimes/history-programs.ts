@@ -13,6 +13,8 @@ export interface Program {
   readonly needs?: 'packages' | 'sqlite';
 }
 
+const importCache = "import { cache } from '@rsl/node';";
+
 /** `stage` is an expression on `n`, and `read` one on `queries` and the options `o`. */
 const callsOf = (stage: string, read: string, more = ''): Files => ({
   'calls.js': `export const stage = (n) => ${stage};
@@ -130,7 +132,7 @@ export const programs: Readonly<Record<string, Program>> = {
     }),
   },
   'a cache of a slow function': inline(
-    `const roots = new Map();
+    `${importCache} const roots = cache(new Map());
     function root(n) {
       if (!roots.has(n)) { let i = 0; while (i * i < n) i += 1; roots.set(n, i); }
       return roots.get(n);
@@ -139,7 +141,7 @@ export const programs: Readonly<Record<string, Program>> = {
     '[Array.from({ length: 3 * (n + 1) }, (_, i) => (6e7 + i) ** 2)]',
   ),
   'recursion that a cache makes shallow': inline(
-    `const sums = new Map([[0, 0]]);
+    `${importCache} const sums = cache(new Map([[0, 0]]));
     const sum = (n) => sums.get(n) ?? sums.set(n, n + sum(n - 1)).get(n);`,
     'sum(argument)',
     '[1, 2, 3, 4].map((i) => 400 * (4 * n + i))',
@@ -168,4 +170,8 @@ export const programs: Readonly<Record<string, Program>> = {
 };
 
 /** Its results do depend on the member's history, which the test must notice. */
-export const counterInModule = inline('const ids = [];', 'ids.push(0)', '[0]');
+export const counterInModule = inline(
+  `${importCache} const ids = cache([]);`,
+  'ids.push(0)',
+  '[0]',
+);

@@ -12,7 +12,7 @@ const caches = new WeakSet<object>();
 export function cache<T extends object>(value: T): T {
   if (Object(value) !== value) {
     const advice = 'put the value in an object, as in cache({ value })';
-    throw new InvalidOptionError('cache', `expected an object, got ${String(value)}; ${advice}`);
+    throw new InvalidOptionError('cache', `expected an object, got ${typeof value}; ${advice}`);
   }
   caches.add(value);
   return value;

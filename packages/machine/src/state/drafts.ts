@@ -60,11 +60,11 @@ export class Draft extends View {
 }
 
 /** The drafts of the running call, or of the latest one until they are restored. */
-let current: Drafts | undefined;
+const running: { drafts: Drafts | undefined } = { drafts: undefined };
 
 /** True if the running call has stored `object`, so that a change of it reaches only the state. */
 export const isRestoredAfterCall = (object: object): boolean =>
-  current?.find(object)?.hasOriginal === true;
+  running.drafts?.find(object)?.hasOriginal === true;
 
 /** The drafts of one call. */
 export class Drafts {
@@ -74,7 +74,7 @@ export class Drafts {
   #byValue: Map<object, Draft> | undefined;
 
   constructor() {
-    current = this;
+    running.drafts = this;
   }
 
   add(draft: Draft): Draft {
@@ -96,7 +96,7 @@ export class Drafts {
   }
 
   restoreOriginals(): void {
-    if (current === this) current = undefined;
+    if (running.drafts === this) running.drafts = undefined;
     // Go backwards, because binary values may share memory.
     for (let draft; (draft = this.all.pop()) !== undefined; ) draft.restoreOriginal();
   }

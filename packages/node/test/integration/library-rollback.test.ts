@@ -39,7 +39,8 @@ test('a copy takes only those helpers from the library that its first version ha
   // An earlier version refuses a copy that needs another helper, so it cannot be rolled back to.
   // Put a new check into inserted-checks.ts instead, which is part of each copy.
   const firstHelpers = `__rslMeta __rslModuleMeta __rslProcess __rslOwnProcess __rslFromAsync
-    __commonJS __esm pollTimeLimit refuseIfInCall builtInPrototypes builtInNames hashesSql`;
+    __commonJS __esm pollTimeLimit refuseIfInCall builtInPrototypes builtInNames hashesSql
+    caughtErrors checkCaught isCache isRestoredAfterCall isTopLevel nodeTypes`;
   expect(firstHelpers.split(/\s+/)).toEqual(expect.arrayContaining(helpers));
   const called = [...new Set(copy.code.match(/\b__rsl\w+/g))];
   expect(called).toEqual(expect.arrayContaining(['__rslPoll', '__rslAssign', '__rslFromAsync']));

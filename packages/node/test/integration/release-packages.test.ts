@@ -60,8 +60,10 @@ describe('a release', () => {
       ...packageAt(folder, shared),
       [`${folder}/old.cjs`]: 'exports.__esModule = true; exports.default = 1;',
     });
+    // A private package counts as the application's own in each layout, and gets its checks.
+    const manifest = { name: '@acme/pricing', private: true };
     const pricingAt = (folder: string): Files =>
-      packageAt(folder, "require('log'); module.exports = 5;", { name: '@acme/pricing' });
+      packageAt(folder, "require('log'); module.exports = 5;", manifest);
     const store = (name: string, version = '1.0.0'): string =>
       `node_modules/.pnpm/${name.replace('/', '+')}@${version}/node_modules/${name}`;
     const deployed = store('@acme/pricing', 'file+libs+prices');

@@ -41,7 +41,8 @@ test.each([
   ['query', 'queries: { read: () => enter() },'],
   ['schema', "schemas: { read: { '~standard': { validate: () => enter() } } },"],
 ])('a command does not see what an overflow in a %s has left behind', async (_, fields) => {
-  const enter = 'const open = []; const enter = () => [open.push(1), enter(), open.pop()];';
+  const enter = `import { cache } from '@rsl/node'; const open = cache([]);
+    const enter = () => [open.push(1), enter(), open.pop()];`;
   const node = await new TestApp().start(machineSource('open.length', enter, fields));
   await expect(node.queries.read(0, patiently)).rejects.toThrow('Maximum call stack size');
   expect(await node.commands.run(0, patiently)).toBe(0);

@@ -237,17 +237,30 @@ function createLoadChecks(data: ModuleData, { isTopLevel }: Support) {
   };
 }
 
+const functionsOf = (owner: object, ...names: string[]): unknown[] =>
+  names.map((name): unknown => Reflect.get(owner, name));
+
+const weakMethods = [
+  ...functionsOf(WeakMap.prototype, 'set'),
+  ...functionsOf(WeakSet.prototype, 'add'),
+];
+/** These change their first argument, in ways that are put back for a stored constant. */
+const writers = [
+  ...functionsOf(Object, 'assign'),
+  ...functionsOf(Reflect, 'set', 'deleteProperty'),
+  ...functionsOf(Buffer.prototype as object, 'copy'),
+];
+/** These change it in other ways. */
+const definers = [
+  ...functionsOf(Object, 'defineProperty', 'defineProperties', 'setPrototypeOf'),
+  ...functionsOf(Reflect, 'defineProperty', 'setPrototypeOf'),
+];
+
 /** Returns the functions that refuse a change of module data. */
 function createChangeChecks(data: ModuleData, support: Support) {
   const { builtInPrototypes, isRestoredAfterCall, refuseIfInCall } = support;
   const { names } = data;
   const methods = listChangingMethods();
-  const weakMethods: unknown[] = [WeakMap.prototype.set, WeakSet.prototype.add];
-  const { assign, defineProperties, defineProperty, setPrototypeOf } = Object;
-  /** These change their first argument, in ways that are put back for a stored constant. */
-  const writers: unknown[] = [assign, Reflect.set, Reflect.deleteProperty, Buffer.prototype.copy];
-  const definers: unknown[] = [defineProperty, defineProperties, setPrototypeOf];
-  definers.push(Reflect.defineProperty, Reflect.setPrototypeOf);
 
   const nameOf = (object: unknown): string | undefined =>
     names.get(object as object) ??
@@ -300,16 +313,6 @@ function createChangeChecks(data: ModuleData, support: Support) {
       if (definers.includes(callee)) refuse(object);
       return writers.includes(callee) ? checkChange(object) : object;
     },
-
-    /** Like `__rslAssign`, for a closure's variable. `scope` is false if a call has created it. */
-    __rslAssignIn: (scope: Scope | false, name: string): typeof identity => {
-      if (scope !== false && names.has(scope))
-        refuseIfInCall('variable', `assigned to the closure variable ${name}, which is not saved`);
-      return identity;
-    },
-
-    /** Puts a check before an expression. */
-    __rslAfter: (_check: unknown, value: unknown): unknown => value,
   };
 }
 
@@ -353,6 +356,16 @@ export function createChecks(support: Support): Record<string, unknown> {
       refuseIfInCall('variable', `assigned to the top-level variable ${name}, which is not saved`);
       return identity;
     },
+
+    /** Like `__rslAssign`, for a closure's variable. `scope` is false if a call has created it. */
+    __rslAssignIn: (scope: Scope | false, name: string): typeof identity => {
+      if (scope !== false && data.names.has(scope))
+        refuseIfInCall('variable', `assigned to the closure variable ${name}, which is not saved`);
+      return identity;
+    },
+
+    /** Puts a check before an expression. */
+    __rslAfter: (_check: unknown, value: unknown): unknown => value,
 
     /** `object[key]` becomes `object[__rslRead(object, key)]`. */
     __rslRead: (object: unknown, given: unknown): unknown => {

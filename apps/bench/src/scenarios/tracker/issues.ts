@@ -1,5 +1,5 @@
 /** The state machine of `bench tracker`: an issue tracker, indexed as in docs/guide/indexes.md. */
-import { defineMachine } from '@rsl/machine';
+import { cache, defineMachine } from '@rsl/machine';
 
 export const statuses = ['backlog', 'todo', 'doing', 'done'] as const;
 type Status = (typeof statuses)[number];
