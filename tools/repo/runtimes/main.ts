@@ -15,6 +15,7 @@ import { checkServersAndClient, copyPrograms } from '../packages/quick-start-pro
 import { packTarballs, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
 import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
 import { checkNodeUpgrade } from './node-upgrade.ts';
+import { checkAbsentMember, checkRollingUpgrade } from './rolling-upgrade.ts';
 import { checkDeploys, checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
 
 const words = process.argv.slice(2);
@@ -52,9 +53,15 @@ await withTempDir('runtimes', async (folder) => {
   }
   if (nodes.every((node) => selected.includes(node)) && describeMissingMicromamba() === undefined) {
     const [oldest, newest] = [nodes[0], nodes.at(-1)] as [Runtime, Runtime];
-    await runCheck(`node ${oldest.version} to ${newest.version} and back`, () =>
-      checkNodeUpgrade(cwd, install(oldest), install(newest)),
-    );
+    const checks = {
+      'one member at a time': checkRollingUpgrade,
+      'a member that stays down': checkAbsentMember,
+      'results that differ': checkNodeUpgrade,
+    };
+    for (const [title, check] of Object.entries(checks))
+      await runCheck(`node ${oldest.version} and ${newest.version}, ${title}`, () =>
+        check(cwd, install(oldest), install(newest)),
+      );
   }
 });
 if (counts.failed > 0) process.exitCode = 1;

@@ -3,15 +3,11 @@
  * three whose results differ between two versions of Node.
  */
 import assert from 'node:assert/strict';
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
-import { copyFileSync, mkdtempSync } from 'node:fs';
+import { copyFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { freePortRange } from '../../cluster/ports.ts';
 import { run } from '../packages/tarballs.ts';
-
-const ids = [1, 2, 3];
+import { ids, ProcessGroup } from './process-group.ts';
 
 interface Deposit {
   readonly index: number;
@@ -24,50 +20,8 @@ interface SavedSnapshot {
 }
 
 /** Three processes of programs/interest.mjs. */
-class Group {
-  readonly #cwd: string;
-  readonly #directory: string;
-  readonly #members: Readonly<Record<number, string>>;
-  readonly #processes = new Map<number, ChildProcess>();
+class Group extends ProcessGroup {
   readonly #acknowledged: Deposit[] = [];
-  #callCount = 0;
-
-  constructor(cwd: string, firstPort: number) {
-    this.#cwd = cwd;
-    this.#directory = mkdtempSync(join(cwd, 'upgrade-'));
-    this.#members = Object.fromEntries(ids.map((id, i) => [id, `127.0.0.1:${firstPort + i}`]));
-  }
-
-  dataDirOf(id: number): string {
-    return join(this.#directory, String(id));
-  }
-
-  async start(id: number, execPath: string): Promise<void> {
-    await this.kill(id);
-    const options = { cwd: this.#cwd, execPath, execArgv: [], timeout: hangTimeoutMs };
-    this.#processes.set(id, fork('interest.mjs', options));
-    await this.call(id, 'start', { id, members: this.#members, dataDir: this.dataDirOf(id) });
-  }
-
-  async create(execPathOf: (id: number) => string): Promise<void> {
-    await Promise.all(ids.map((id) => this.start(id, execPathOf(id))));
-    await this.call(1, 'createGroup');
-  }
-
-  call<T>(member: number, name: string, argument?: unknown): Promise<T> {
-    const child = this.#processes.get(member) ?? assert.fail(`member ${member} is not running`);
-    const id = (this.#callCount += 1);
-    return new Promise((resolve, reject) => {
-      const onExit = (): void => reject(new Error(`member ${member} exited during ${name}`));
-      const onMessage = (reply: { id: number; result: T; error?: string }): void => {
-        if (reply.id !== id) return;
-        child.off('message', onMessage).off('exit', onExit);
-        if (reply.error === undefined) resolve(reply.result);
-        else reject(new Error(reply.error));
-      };
-      child.on('message', onMessage).on('exit', onExit).send({ id, name, argument });
-    });
-  }
 
   async deposit(id: number, count: number): Promise<void> {
     for (let amount = 1; amount <= count; amount += 1)
@@ -81,20 +35,10 @@ class Group {
     assert.deepEqual(others, [first, first]);
     for (const { balance, index } of this.#acknowledged) assert.equal(first[index], balance);
   }
-
-  async kill(id: number): Promise<void> {
-    const child = this.#processes.get(id);
-    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
-  }
 }
 
 async function withGroup(cwd: string, work: (group: Group) => Promise<void>): Promise<void> {
-  const group = new Group(cwd, await freePortRange(ids.length));
-  try {
-    await work(group);
-  } finally {
-    await Promise.all(ids.map((id) => group.kill(id)));
-  }
+  await new Group('interest.mjs', cwd, await freePortRange(ids.length)).run(work);
 }
 
 /** The steps of the guide, from the point at which all members are closed. */
@@ -136,7 +80,8 @@ export async function checkNodeUpgrade(cwd: string, oldNode: string, newNode: st
 
   await withGroup(cwd, async (group) => {
     await group.create((id) => (id === 3 ? newNode : oldNode));
-    await group.deposit(1, 1);
+    // Member 3 computes a balance that the others outvote, so it must not acknowledge that.
+    await assert.rejects(group.deposit(3, 1), /RSL_(DIVERGED|OUTCOME_UNKNOWN)/);
     const reason = `^RSL_DIVERGED.* runs on ${newName}.* replica 1 on ${oldName}.*${advice}`;
     assert.match(await group.call(3, 'stopped'), new RegExp(reason));
   });

@@ -1,5 +1,6 @@
 // A member whose results differ between Node 20 and Node 26. The parent calls it by message.
 import { defineMachine, silentLogger, startNode } from '@rsl/node';
+import { answerParent, describeError } from './answer-parent.mjs';
 
 const machine = defineMachine({
   state: () => ({ balances: [] }),
@@ -12,13 +13,12 @@ const machine = defineMachine({
   queries: { balances: (state) => state.balances },
 });
 
-const describe = (error) => ({ error: `${error.code}: ${error.message}` });
 let node;
 let stopped;
-const calls = {
+answerParent({
   async start(options) {
     node = await startNode({ machine, logger: silentLogger, ...options });
-    stopped = new Promise((resolve) => node.on('error', (error) => resolve(describe(error).error)));
+    stopped = new Promise((resolve) => node.on('error', (error) => resolve(describeError(error))));
   },
   createGroup: () => node.createGroup().then(() => {}),
   deposit: (amount) => node.commands.deposit(amount),
@@ -26,11 +26,4 @@ const calls = {
   saveNow: () => node.snapshots.saveNow(),
   stopped: () => stopped,
   close: () => node.close(),
-};
-process.on('message', ({ id, name, argument }) => {
-  calls[name](argument).then(
-    (result) => process.send({ id, result }),
-    (error) => process.send({ id, ...describe(error) }),
-  );
 });
-process.on('disconnect', () => process.exit());
