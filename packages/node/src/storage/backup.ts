@@ -37,7 +37,7 @@ export const readBytes = 1024 * 1024;
 
 /** Makes one node's backups, one at a time. */
 export class BackupQueue {
-  readonly #replica: Pick<Replica, 'barrier' | 'status'>;
+  readonly #replica: Pick<Replica, 'barrier' | 'confirm' | 'status'>;
   readonly #snapshots: Snapshots;
   readonly #dataDir: string | undefined;
   /** Aborts each call that has yet to settle. */
@@ -46,7 +46,7 @@ export class BackupQueue {
   #idle: Promise<unknown> = Promise.resolve();
 
   constructor(
-    replica: Pick<Replica, 'barrier' | 'status'>,
+    replica: Pick<Replica, 'barrier' | 'confirm' | 'status'>,
     snapshots: Snapshots,
     dataDir: string | undefined,
   ) {
@@ -122,7 +122,7 @@ export class BackupQueue {
 
 /** Saves and opens a snapshot that has every command that was acknowledged before the call. */
 export async function openCurrentSnapshot(
-  replica: Pick<Replica, 'barrier'>,
+  replica: Pick<Replica, 'barrier' | 'confirm'>,
   snapshots: Snapshots,
   options: CallOptions & { readonly signal: AbortSignal },
 ): Promise<SnapshotReader> {
@@ -130,7 +130,15 @@ export async function openCurrentSnapshot(
   await replica.barrier('linearizable', options);
   const saved = await unlessAborted(snapshots.saveNow(), options.signal);
   // A newer snapshot may already have replaced the saved one.
-  return snapshots.open(snapshots.list[0] ?? saved.meta);
+  const reader = await snapshots.open(snapshots.list[0] ?? saved.meta);
+  try {
+    // While runtimes differ, the others could still outvote the saved state.
+    await replica.confirm(options);
+    return reader;
+  } catch (error) {
+    await reader.close();
+    throw error;
+  }
 }
 
 /** Makes a verified and durable copy of a local or remote snapshot, and closes `reader`. */

@@ -154,3 +154,11 @@ test('refuses a directory within dataDir, also through a link, and other wrong o
     code: 'RSL_STORAGE_UNUSABLE',
   });
 });
+
+test('a state that no quorum confirms is not backed up', async () => {
+  const { directory, node } = await setUp();
+  const outvoted = new Error('outvoted');
+  vi.spyOn(node.replica, 'confirm').mockRejectedValueOnce(outvoted);
+  await expect(node.backup(directory, patiently)).rejects.toBe(outvoted);
+  expect(fs.existsSync(directory)).toBe(false);
+});
