@@ -35,10 +35,10 @@ class LoadedGroup extends ProcessGroup {
     return new LoadedGroup('parcels.mjs', cwd, await freePortRange(ids.length));
   }
 
-  async startLoad(execPath: string): Promise<void> {
+  async startLoad(execPath: string, members = ids): Promise<void> {
     await this.fork(client, execPath);
     await this.call(client, 'connect', Object.values(this.members));
-    for (const id of [client, ...ids]) await this.call(id, 'startLoad');
+    for (const id of [client, ...members]) await this.call(id, 'startLoad');
   }
 
   async stopLoad(id: number): Promise<void> {
@@ -120,6 +120,11 @@ export async function checkAbsentMember(cwd: string, oldNode: string, newNode: s
     await group.awaitHolding([1, 2], false);
     await group.awaitOrders();
     for (const id of [1, 2]) assert.equal(await group.call(id, 'isHolding'), false);
+    await group.finish([1, 2]);
+    // Nor do they hold after a crash of their own.
+    await Promise.all([1, 2].map((id) => group.start(id, oldNode)));
+    await group.startLoad(oldNode, [1, 2]);
+    await group.awaitHolding([1, 2], false);
     await group.finish([1, 2]);
   });
 }

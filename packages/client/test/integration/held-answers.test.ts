@@ -1,9 +1,9 @@
-/** Queries and watches reveal nothing until `Replica.confirm` allows it, here under the test's control. */
+/** Queries and watches reveal nothing until `Replica.confirm` allows it. The tests fake that. */
 import { type Replica, RslError } from '@rsl/core';
 import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { budgetOf } from '../../src/gateway/budgets/memory-budget.ts';
-import { Consumer, evaluations, WatchedGroup } from '../watch-fixture.ts';
+import { Consumer, type counters, evaluations, WatchedGroup } from '../watch-fixture.ts';
 
 /** Makes `replica` hold its answers. Each confirmation ends when the test says so. */
 function hold(replica: Replica) {
@@ -21,7 +21,7 @@ function hold(replica: Replica) {
 async function start(place: 'local' | 'remote') {
   const group = await new WatchedGroup().start();
   const leader = await group.cluster.leader();
-  const instance = group.cluster.machines.get(leader.id);
+  const instance = group.cluster.machines.get(leader.id) as ReturnType<typeof counters.create>;
   const { queries, watch } =
     place === 'remote'
       ? await group.connectToLeader()
@@ -60,7 +60,7 @@ describe.each(['local', 'remote'] as const)('a %s', (place) => {
     const { pending } = hold(leader);
     const call = track(queries.get('a'));
     await until('the evaluation', () => pending.length === 1);
-    pending[0].reject(new RslError('RSL_QUERY_FAILED', 'stands for any error'));
+    pending[0]?.reject(new RslError('RSL_QUERY_FAILED', 'stands for any error'));
     await wait(100);
     expect(call.outcome).toBe('RSL_QUERY_FAILED');
   });
@@ -108,7 +108,7 @@ describe.each(['local', 'remote'] as const)('a %s', (place) => {
     }
   });
 
-  test('group of watches shares its confirmations, and advances under continuous writes', async () => {
+  test('watch shares its confirmations, and advances under continuous writes', async () => {
     const { commands, leader, watch } = await start(place);
     const confirm = vi.spyOn(leader, 'confirm').mockImplementation(() => wait(30));
     const consumers = Array.from({ length: 200 }, (_, i) => new Consumer(watch.sum(['a', `${i}`])));

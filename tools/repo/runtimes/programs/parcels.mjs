@@ -1,4 +1,4 @@
-// A member or a client of parcels-machine.mjs, which orders, reads and watches with default options.
+// A member or a client of parcels-machine.mjs, which orders, reads and watches.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, silentLogger, startNode } from '@rsl/node';

@@ -1,8 +1,8 @@
 /**
  * Keeps the results of all watched queries on one replica current, for local and remote watchers.
  * Equal queries share one *entry*, which is evaluated again after a slot has written something that
- * it read. The hub reads the state only after a read barrier, like any query. While the
- * replica holds its answers, an entry's outcome waits in `HeldResults`, and the other entries go on.
+ * it read. The hub reads the state only after a read barrier, like any query. If the
+ * replica holds its answers, an entry's outcome waits in `HeldResults`, while the others go on.
  */
 import { type Clock, type Logger, type Replica, RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';
