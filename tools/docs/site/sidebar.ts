@@ -16,7 +16,7 @@ const sections = {
     concepts/storage concepts/`,
   'Reference: building': `reference/machines guide/slices guide/effects guide/locks guide/queues
     guide/indexes guide/large-state guide/many-groups guide/testing guide/toolchains
-    guide/simulation`,
+    guide/calendar guide/simulation`,
   'Reference: operating': `guide/deployment guide/security security guide/monitoring
     guide/operations guide/backup guide/reconfiguration
     guide/leadership guide/upgrades guide/performance guide/ deploy/`,

@@ -3,7 +3,9 @@
  * guarded globals of its own, and needs few patches. A module that Node has imported has none.
  */
 import nodeCrypto from 'node:crypto';
+import { adaptApply, adaptBind } from '../state/native-methods.ts';
 import { noteBuiltIns } from './built-ins.ts';
+import { adaptDateTables, restoreDateTables } from './date-tables.ts';
 import { guardRandom, readExternalRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { copyDate, guardDate } from './guarded-date.ts';
@@ -43,16 +45,23 @@ function patchFor(kind: Patches | undefined): void {
   patchedFor = kind;
 }
 
+const functionPrototype = Function.prototype as { bind: (...args: unknown[]) => unknown };
+
 function adaptToViews(): () => void {
   const { structuredClone } = globalThis; // Jest's jsdom lacks it.
   const [ofObject, ofReflect] = [Object.getPrototypeOf, Reflect.getPrototypeOf];
   globalThis.structuredClone &&= guardOf(structuredClone, adaptClone);
   Object.getPrototypeOf = guardOf(ofObject, adaptGetPrototype);
   Reflect.getPrototypeOf = guardOf(ofReflect, adaptGetPrototype);
+  const [{ apply }, { bind }] = [Reflect, functionPrototype];
+  functionPrototype.bind = guardOf(bind, adaptBind);
+  Reflect.apply = guardOf(apply, adaptApply);
   return () => {
     globalThis.structuredClone &&= structuredClone;
     Object.getPrototypeOf = ofObject;
     Reflect.getPrototypeOf = ofReflect;
+    Reflect.apply = apply;
+    functionPrototype.bind = bind;
   };
 }
 
@@ -85,6 +94,13 @@ function guardOf<T extends object>(original: T, create: (original: T) => T): T {
   return guards.get(original) as T;
 }
 
+function guardImportedDate(real: DateConstructor): DateConstructor {
+  const guard: DateConstructor = guardDate(real, () => {
+    if (patchedFor === 'imported') adaptDateTables(guard, real);
+  });
+  return guard;
+}
+
 /** `process.env` is left alone, because `console.log` and many packages read it. */
 function patchForImported(): () => void {
   const patched: [owner: object, key: string, original: object][] = [];
@@ -99,7 +115,7 @@ function patchForImported(): () => void {
     for (const key of functions.keys)
       patch(object, key, () => guardFunction(object, key, functions));
   };
-  patch(globalThis, 'Date', guardDate);
+  patch(globalThis, 'Date', guardImportedDate);
   // Packages recognize a date by `date.constructor === Date`.
   const { prototype } = Date;
   const { constructor } = prototype;
@@ -111,6 +127,7 @@ function patchForImported(): () => void {
   patchAll(nodeCrypto.webcrypto, forbidden.webCrypto);
   patchAll(nodeCrypto, forbidden.nodeCrypto);
   return () => {
+    restoreDateTables();
     Reflect.set(prototype, 'constructor', constructor);
     for (const [owner, key, original] of patched) Reflect.set(owner, key, original);
   };

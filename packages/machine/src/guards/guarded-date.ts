@@ -3,13 +3,14 @@ import { chargeSteps, stepCosts } from '../early/steps.ts';
 import { type Guard, readTime } from './determinism.ts';
 
 /** The proxy shares `Date.prototype` and constructs real dates, so `instanceof` still works. */
-export function guardDate(original: DateConstructor): DateConstructor {
+export function guardDate(original: DateConstructor, onNewDate?: () => void): DateConstructor {
   const read = (what: string, guard: Guard): number => readTime(what, guard) ?? original.now();
   const now = (): number => Math.floor(read('Date.now()', now));
   const toString = (): string => original.toString();
   const apply = (): string => new original(read('Date()', apply)).toString();
   const construct = (_: unknown, args: unknown[], newTarget: object): object => {
     chargeSteps(stepCosts.newDate);
+    onNewDate?.();
     return Reflect.construct(
       original,
       args.length === 0 ? [read('new Date()', construct)] : args,

@@ -6,6 +6,9 @@
 import assert from 'node:assert';
 import { syncBuiltinESMExports } from 'node:module';
 import util, { types } from 'node:util';
+import v8 from 'node:v8';
+import { adaptNativeMethods } from '../state/native-methods.ts';
+import { running } from '../state/view-rules.ts';
 import { isObject } from '../values/contents.ts';
 import { typeOf, withoutSubtype } from '../values/object-types.ts';
 import { setProperty } from '../values/value-reader.ts';
@@ -33,11 +36,13 @@ let hasAdaptedComparisons = false;
 export function adaptComparisons(isMachineRunning: () => boolean): void {
   if (hasAdaptedComparisons) return;
   hasAdaptedComparisons = true;
+  let isAdapted = isMachineRunning;
   const adapt = (owner: object, ...names: string[]): void => {
-    for (const name of names) {
+    const needsCopies = isAdapted;
+    for (const name of names.filter((one) => one in owner)) {
       const original = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
       Reflect.set(owner, name, function (this: unknown, ...args: unknown[]) {
-        if (isMachineRunning()) args.unshift(...copyContainers(args.splice(0, 2)));
+        if (needsCopies()) args.unshift(...copyContainers(args.splice(0, 2)));
         return original.apply(this, args);
       });
     }
@@ -45,6 +50,12 @@ export function adaptComparisons(isMachineRunning: () => boolean): void {
   adapt(util, 'isDeepStrictEqual');
   adapt(assert, 'deepStrictEqual', 'notDeepStrictEqual');
   adapt(assert.strict, 'deepEqual', 'notDeepEqual', 'deepStrictEqual', 'notDeepStrictEqual');
+  // An earlier copy may have caught the errors of these, or stored their wrong answers.
+  isAdapted = () => isMachineRunning() && running.rules !== 'earlier-copy';
+  adapt(assert, 'deepEqual', 'notDeepEqual', 'partialDeepStrictEqual');
+  adapt(assert.strict, 'partialDeepStrictEqual');
+  adapt(v8, 'serialize');
+  adaptNativeMethods();
   syncBuiltinESMExports();
 }
 

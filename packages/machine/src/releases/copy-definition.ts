@@ -17,8 +17,10 @@ import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts
 import { resetSteps } from '../early/steps.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import { isTimeUp } from '../guards/time-limit.ts';
+import { running, type ViewRules } from '../state/view-rules.ts';
 
 interface Evaluation {
+  readonly rules: ViewRules;
   readonly guards: CopyGuards;
   readonly definition: AnyDefinition;
 }
@@ -34,12 +36,19 @@ const evaluators = new WeakMap<AnyDefinition, () => Evaluation>();
 export function definitionOfCopy(
   evaluate: (guards: CopyGuards) => AnyDefinition,
   mapStack?: (error: unknown) => void,
+  rules: ViewRules = 'copy',
 ): AnyDefinition {
   const create = (): Evaluation =>
     withPatchedGlobals('copy', () => {
       const guards = new CopyGuards();
       forgetCaughtLimit();
-      return { guards, definition: evaluate(guards) };
+      const outer = running.rules;
+      running.rules = rules;
+      try {
+        return { guards, rules, definition: evaluate(guards) };
+      } finally {
+        running.rules = outer;
+      }
     });
   let forSlots = create();
   let forLocalCalls = forSlots;
@@ -152,11 +161,11 @@ function delegate(
   partOf: (definition: AnyDefinition) => unknown,
   key: string,
 ): Method {
-  const find = ({ definition, guards }: Evaluation) => {
+  const find = ({ definition, guards, rules }: Evaluation) => {
     const part = partOf(definition) as Record<string, Method>;
     // As without a copy, `this` in a migration is the definition.
     const self = part === definition.migrate ? definition : part;
-    return { guards, self, method: part[key] as Method };
+    return { guards, rules, self, method: part[key] as Method };
   };
   let found = find(current());
   const withPatches: Method = (...args) => withPatchedGlobals('copy', () => call(...args));
@@ -167,6 +176,7 @@ function delegate(
     resetSteps(found.guards);
     forgetCaughtLimit();
     found.guards.beginCall?.();
+    running.rules = found.rules;
     try {
       try {
         return found.method.call(found.self, first, second, third);

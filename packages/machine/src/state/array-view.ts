@@ -134,6 +134,7 @@ export class ArrayView extends ProxyView {
     if (key === viewKey) return this;
     const item: unknown = Reflect.get(this.#dataFor(key), key);
     if (typeof item === 'function') return methods.get(item) ?? item;
+    if (item === undefined && key === 'toJSON') this.owner.onToJsonRead(this);
     return item instanceof Cell ? this.owner.reach(this, Number(key), item) : item;
   }
 
@@ -142,6 +143,7 @@ export class ArrayView extends ProxyView {
   }
 
   ownKeys(): (string | symbol)[] {
+    this.owner.onKeysListed(this);
     return Reflect.ownKeys(this.data);
   }
 

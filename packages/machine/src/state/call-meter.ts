@@ -59,6 +59,11 @@ export class CallMeter {
     this.check();
   }
 
+  /** Throws that error if `bytes` would exceed the limit, but does not count them. */
+  checkRoomFor(bytes: number): void {
+    if (bytes > this.freeBytes) throw this.#error();
+  }
+
   /** Throws that error again, in case a handler or an encoder has caught it. */
   check(): void {
     if (this.freeBytes < 0) throw this.#error();

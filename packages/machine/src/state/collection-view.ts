@@ -5,12 +5,14 @@
  */
 import { RslError } from '@rsl/core';
 import { chargeScan } from '../early/steps.ts';
+import { framesBelow } from '../guards/call-sites.ts';
 import { type Contents, isObject, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix } from './checksum.ts';
 import type { Table } from './table.ts';
+import { running } from './view-rules.ts';
 import {
   allKeys,
   clearing,
@@ -31,10 +33,13 @@ const storedKey = new EntryKey('keys', 0);
 export class CollectionView extends View {
   /** The deletions of this call, each of which changes what an iteration finds at some step. */
   deletionCount = 0;
+  /** The view of a map or a set that the call reached before this one. */
+  declare readonly previous: CollectionView | undefined;
   #isRead = false;
 
-  constructor(owner: ViewOwner, cell: Cell) {
+  constructor(owner: ViewOwner, cell: Cell, previous: CollectionView | undefined) {
     super(owner, cell, cell);
+    this.previous = previous;
     this.value = cell.tag === tags.map ? new StoredMap(this) : new StoredSet(this);
     // A property would be lost. This also makes the view count as frozen, so that Immer skips it.
     Object.preventExtensions(this.value);
@@ -118,6 +123,12 @@ export class CollectionView extends View {
     owner.undoSteps.push(() => {
       cell.data = table;
     });
+  }
+
+  /** Fails a write by a method that was bound before native-methods.ts could redirect it. */
+  checkNativeEntries(): void {
+    if ((this.cell.tag === tags.map ? sizeOfMap(this.value) : sizeOfSet(this.value)) !== 1)
+      this.refuse(' was changed through a bound method of its class; call its own method instead');
   }
 
   override readInto({ items }: Contents): void {
@@ -218,6 +229,31 @@ function callOnCopy(view: CollectionView, name: string | symbol, args: unknown[]
   return result === copy ? view.value : result;
 }
 
+/** Does what the built-in method or getter `key` does for a real collection. */
+export function callOnView(view: CollectionView, key: string, args: unknown[]): unknown {
+  if (key === 'size') return view.size;
+  if (!Object.hasOwn(operations, key)) return callOnCopy(view, key, args);
+  return (operations[key] as Operation)(view, args[0], args[1]);
+}
+
+/** These bind the built-in functions as they load. Only a copy gives them adapted ones. */
+const bindingPackages = /node_modules[\\/](deep-equal|is-equal)[\\/]/;
+
+/** The first thing that those packages read of a value is its tag. */
+function readTag(this: Stored): string {
+  const view = this[viewKey] as CollectionView | undefined;
+  if (view !== undefined && running.rules === 'imported') {
+    const files = framesBelow(readTag, /* framesMax */ 3).map((site) => site.getFileName());
+    const [, name] = bindingPackages.exec(files.find(Boolean) ?? '') ?? [];
+    if (name !== undefined)
+      view.refuse(
+        ` cannot be read by ${name} in testMachine or without \`module\`; pass it a ` +
+          '`structuredClone` of the value, or use `isDeepStrictEqual` from node:util',
+      );
+  }
+  return view?.cell.tag === tags.map ? 'Map' : 'Set';
+}
+
 type Stored = { readonly [viewKey]: CollectionView };
 
 /** The result is frozen, because all views share it, and a caller's key can lead to it. */
@@ -256,6 +292,7 @@ function completePrototype(prototype: object, Base: MapConstructor | SetConstruc
   define('constructor', Base);
   define('__proto__', base);
   Object.defineProperty(prototype, 'size', { get: methodOf((view) => view.size) });
+  Object.defineProperty(prototype, Symbol.toStringTag, { get: Object.freeze(readTag) });
   Object.setPrototypeOf(prototype, createFallback(base));
   addSubtype(Object.freeze(prototype), base);
 }
@@ -275,8 +312,16 @@ const refusingTraps = Object.fromEntries(
 /** Returns the only native entry of a view, which fails the code that bypasses its methods. */
 const createNativeEntry = (): object => new Proxy(refusingTraps, refusingTraps);
 
-const addToMap = Reflect.get(Map.prototype, 'set');
-const addToSet = Reflect.get(Set.prototype, 'add');
+/** Binds a built-in method or getter, so that native-methods.ts does not redirect it. */
+function bindNative(prototype: object, key: string): (...args: unknown[]) => unknown {
+  const { get: getter, value = getter } = Reflect.getOwnPropertyDescriptor(prototype, key) ?? {};
+  return Function.prototype.call.bind(value as () => unknown);
+}
+
+const addToMap = bindNative(Map.prototype, 'set');
+const addToSet = bindNative(Set.prototype, 'add');
+const sizeOfMap = bindNative(Map.prototype, 'size');
+const sizeOfSet = bindNative(Set.prototype, 'size');
 
 class StoredMap extends Map {
   readonly #view: CollectionView;
@@ -284,7 +329,7 @@ class StoredMap extends Map {
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToMap.call(this, createNativeEntry(), 0);
+    addToMap(this, createNativeEntry(), 0);
   }
 
   get [viewKey](): CollectionView {
@@ -298,7 +343,7 @@ class StoredSet extends Set {
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToSet.call(this, createNativeEntry());
+    addToSet(this, createNativeEntry());
   }
 
   get [viewKey](): CollectionView {

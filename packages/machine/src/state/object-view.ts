@@ -53,6 +53,7 @@ export abstract class ProxyView extends View implements ProxyHandler<object> {
   }
 
   getPrototypeOf(): object | null {
+    this.owner.onPrototypeRead(this);
     return Reflect.getPrototypeOf(this.cell.data as object);
   }
 
@@ -87,6 +88,7 @@ export class ObjectView extends ProxyView {
     this.owner.onRead(this, key);
     const item = (this.cell.data as Fields)[key as string];
     if (item instanceof Cell) return this.owner.reach(this, key, item);
+    if (item === undefined && key === 'toJSON') this.owner.onToJsonRead(this);
     return item === deleted ? Reflect.get(this.getPrototypeOf() ?? none, key, this.value) : item;
   }
 
@@ -97,6 +99,11 @@ export class ObjectView extends ProxyView {
   }
 
   ownKeys(): string[] {
+    this.owner.onKeysListed(this);
+    return this.listKeys();
+  }
+
+  listKeys(): string[] {
     const data = this.cell.data as Fields;
     const late = this.lateKeys;
     this.owner.onRead(this, keyList);
@@ -109,7 +116,7 @@ export class ObjectView extends ProxyView {
   }
 
   override readInto({ items }: Contents): void {
-    for (const key of this.ownKeys()) items.push(key, this.get(objectTarget, key));
+    for (const key of this.listKeys()) items.push(key, this.get(objectTarget, key));
   }
 
   assign(key: string, value: unknown): void {

@@ -22,11 +22,13 @@ import { Cell, createTable } from './cell.ts';
 import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
+import { LoggerReads } from './logger-reads.ts';
 import { ObjectView } from './object-view.ts';
 import type { ReadSets } from './read-sets.ts';
 import { OpenSaves } from './save-source.ts';
 import { shareIfShort } from './short-strings.ts';
 import type { Transactions } from './transactions.ts';
+import { running } from './view-rules.ts';
 import {
   allKeys,
   EntryKey,
@@ -54,6 +56,11 @@ export class Tracker implements Transactions, ViewOwner {
   /** Where `#findView` looks first. */
   #nextViewIndex = 0;
   #drafts: Drafts | undefined;
+  #loggerReads: LoggerReads | undefined;
+  /** The view whose keys were listed last. */
+  #listedView: View | undefined;
+  /** Starts the list of the call's views of maps and sets, which the commit checks. */
+  #lastCollection: CollectionView | undefined;
   #newCellCount = 0;
   /** Covers the changed dates and binary values. A sum, because mere reads decide their order. */
   #leavesChecksum = 0;
@@ -90,6 +97,7 @@ export class Tracker implements Transactions, ViewOwner {
 
   #startCall(mode: 'read' | 'write', memoryBytesMax: number): void {
     this.#dropViews();
+    running.rules = 'imported'; // A copy sets its own.
     this.#mode = mode;
     this.#isReadingDrafts = false;
     this.#meter.begin(mode, memoryBytesMax);
@@ -103,6 +111,9 @@ export class Tracker implements Transactions, ViewOwner {
 
   commit(): number {
     this.#meter.check();
+    if (running.rules !== 'earlier-copy')
+      for (let view = this.#lastCollection; view !== undefined; view = view.previous)
+        view.checkNativeEntries();
     if (this.#drafts !== undefined) this.#copyAllIn(this.#drafts.all);
     this.#mode = 'idle';
     const { commitSteps, undoSteps } = this;
@@ -142,6 +153,7 @@ export class Tracker implements Transactions, ViewOwner {
     const viewCount = this.#views.length;
     const draftCount = this.#drafts?.all.length ?? 0;
     const { freeBytes } = this.#meter;
+    const lastCollection = this.#lastCollection;
     this.#isPeeking = true;
     try {
       return withoutSteps(read);
@@ -149,6 +161,7 @@ export class Tracker implements Transactions, ViewOwner {
       this.#isPeeking = wasPeeking;
       this.#meter.freeBytes = freeBytes;
       this.#views.length = viewCount;
+      this.#lastCollection = lastCollection;
       this.#drafts?.truncate(draftCount);
     }
   }
@@ -160,7 +173,7 @@ export class Tracker implements Transactions, ViewOwner {
   #dropViews(): void {
     this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
-    this.#drafts = undefined;
+    this.#drafts = this.#loggerReads = this.#listedView = this.#lastCollection = undefined;
   }
 
   // ---- reads
@@ -179,16 +192,63 @@ export class Tracker implements Transactions, ViewOwner {
     if (parent !== undefined && !this.#isCurrent(parent) && isInCall && !this.#isPeeking)
       throw keptViewError();
     const known = this.#viewOf(cell);
+    if (this.#loggerReads !== undefined && parent !== undefined && isInCall && !this.#isPeeking)
+      return this.#reachAfterScan(this.#loggerReads, parent, key, cell);
     if (known !== undefined) return known.value;
+    if (isInCall) this.#meter.add(costOfView(cell.tag));
+    return this.#reachFirst(parent, key, cell).value;
+  }
+
+  #reachFirst(parent: View | undefined, key: unknown, cell: Cell): View {
     const { tag } = cell;
-    if (isInCall) this.#meter.add(costOfView(tag));
     countObject();
     const view = tag >= tags.object ? new ObjectView(this, cell) : this.#createView(cell);
     if (parent !== undefined && this.#mode === 'write')
       view.id = mixKey(parent.id, parent.originalKeyOf(key));
     this.#addView(view, parent, key);
     if (tag < tags.array) this.onRead(view, allKeys);
-    return view.value;
+    return view;
+  }
+
+  #reachAfterScan(reads: LoggerReads, parent: View, key: unknown, cell: Cell): object {
+    const known = this.#viewOf(cell);
+    if (known !== undefined && !reads.provisional.has(known)) return known.value;
+    const bytes = costOfView(cell.tag);
+    if (reads.pollReader(parent)) {
+      if (known !== undefined) return known.value;
+      this.#meter.checkRoomFor(reads.bytes + bytes);
+      const view = this.#reachFirst(parent, key, cell);
+      reads.provisional.add(view);
+      reads.bytes += bytes;
+      return view.value;
+    }
+    this.#meter.add(bytes);
+    if (known === undefined) return this.#reachFirst(parent, key, cell).value;
+    reads.provisional.delete(known);
+    reads.bytes -= bytes;
+    known.id = mixKey(parent.id, parent.originalKeyOf(key));
+    known.parent = parent;
+    known.key = key;
+    return known.value;
+  }
+
+  onToJsonRead(view: View): void {
+    this.#onScan(view, /* awaitsKeys */ true);
+  }
+
+  onKeysListed(view: View): void {
+    this.#listedView = view;
+    this.#loggerReads?.onKeysListed(view);
+  }
+
+  /** Of the ways to list keys, only `for…in` reads the prototype next. */
+  onPrototypeRead(view: View): void {
+    if (this.#listedView === view) this.#onScan(view, /* awaitsKeys */ false);
+  }
+
+  #onScan(view: View, awaitsKeys: boolean): void {
+    if (this.#mode === 'write' && running.rules === 'copy' && !this.#isPeeking)
+      (this.#loggerReads ??= new LoggerReads()).onScan(view, awaitsKeys);
   }
 
   #viewOf(cell: Cell): View | undefined {
@@ -217,7 +277,8 @@ export class Tracker implements Transactions, ViewOwner {
   #createView(cell: Cell): View {
     const { data, tag } = cell;
     if (tag === tags.array) return new ArrayView(this, cell);
-    if (tag > tags.array) return new CollectionView(this, cell);
+    if (tag > tags.array)
+      return (this.#lastCollection = new CollectionView(this, cell, this.#lastCollection));
     if (tag === tags.date) return this.#createDraft(cell, new Date(data as number));
     const { name } = typeOf(data as object) as ObjectType;
     return this.#createDraft(cell, toBinary(name, bytesOf(data as object).slice()));

@@ -56,6 +56,10 @@ export interface ViewOwner {
    */
   readonly undoSteps: (() => void)[];
   readonly commitSteps: (() => void)[];
+  /** The steps by which a logger begins to read all of a view; see logger-reads.ts. */
+  onToJsonRead(view: View): void;
+  onKeysListed(view: View): void;
+  onPrototypeRead(view: View): void;
   /** Runs `read`, which gives none of the views that it reaches to a handler. */
   peek<T>(read: () => T): T;
 }

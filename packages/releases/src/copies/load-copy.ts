@@ -65,8 +65,10 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     error.locate({ place, packages: packagesOf(callers), mentionsExternal: true });
   };
   const hashesSql = hashesSqlIn(copy);
+  // The version that began to hash SQL also changed the views of the state.
+  const rules = hashesSql ? 'copy' : 'earlier-copy';
   const reload = (): LoadedRelease => {
-    const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
+    const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack, rules);
     return { kind: 'copy', isEarly: isEarlyCopy(copy), hashesSql, definition, mapStack, reload };
   };
   return reload();

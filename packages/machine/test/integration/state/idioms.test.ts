@@ -1,6 +1,6 @@
 /** Common ways to use a state behave alike at every size, and stay within the limit of a call. */
 import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
-import { serialize } from 'node:v8';
+import v8, { deserialize } from 'node:v8';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 
@@ -10,6 +10,8 @@ const createState = (length: number) => ({
   prices: Object.fromEntries(Array.from({ length }, (_, id) => [`old${id}`, id])) as object,
 });
 type State = ReturnType<typeof createState>;
+
+const boundKeys = Function.prototype.call.bind(Reflect.get(Map.prototype, 'keys'));
 
 function start(length: number, run: (state: State) => unknown) {
   const state = () => createState(length);
@@ -45,8 +47,9 @@ describe.each([1, 1_000])('with %i entries', (length) => {
       for (const key of ['x', '0', '__proto__'])
         expect(() => Object.assign(amounts, { [key]: {} })).toThrow(/not extensible|read only/);
       expect(Object.isFrozen(amounts)).toBe(true);
-      expect(() => serialize(amounts)).toThrow('could not be cloned');
-      expect(() => [...Map.prototype.keys.call(amounts)].join()).toThrow('without its own methods');
+      expect(deserialize(v8.serialize(amounts))).toEqual(plain);
+      expect([...Map.prototype.keys.call(amounts)]).toEqual([...plain.keys()]);
+      expect(() => [...boundKeys(amounts)].join()).toThrow('without its own methods');
     }).commands.run();
   });
 });

@@ -120,7 +120,7 @@ const writes: Record<string, (state: State) => unknown> = {
 test.each(Object.entries(writes))('a query cannot change the state: %s', async (name, write) => {
   const { query, solo } = start();
   const outcome = await query((state) => void write(state)).catch(({ code }) => code);
-  const changesCopy = ['date', 'binary', 'native method'].includes(name);
+  const changesCopy = ['date', 'binary'].includes(name);
   expect(outcome).toBe(changesCopy ? undefined : 'RSL_QUERY_FAILED');
   expect(solo.machine.state).toEqual(createState());
 });
@@ -408,4 +408,21 @@ test('the checksum ignores reads and logging', async () => {
     return checksum();
   });
   expect(new Set(await Promise.all(checksums)).size).toBe(1);
+});
+
+test('the built-in methods of a collection work on a stored one, and are undone', async () => {
+  const { command, solo } = start();
+  const { add, has } = Object.getOwnPropertyDescriptors(Set.prototype);
+  const addTag = ({ tags }: State) => (add.value?.call(tags, 'y'), has.value?.apply(tags, ['y']));
+  await expect(command((state) => (addTag(state), assert.fail()))).rejects.toThrow('Failed');
+  expect(solo.machine.state).toEqual(createState());
+  expect(await command(addTag)).toBe(true);
+  expect(solo.machine.state).toMatchObject({ tags: new Set(['x', 'y']) });
+});
+
+test('a write through a bound built-in method fails instead of being lost', async () => {
+  const add = Function.prototype.call.bind(Reflect.get(Set.prototype, 'add'));
+  await expect(start().command(({ tags }) => void add(tags, 'y'))).rejects.toThrow(
+    errorWith('RSL_UNSUPPORTED_VALUE', 'state.tags was changed through a bound method'),
+  );
 });
