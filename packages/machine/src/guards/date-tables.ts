@@ -1,7 +1,7 @@
 /**
  * While imported code runs, a date's `constructor` is the guard that stands in for `Date`. A cloner
  * such as rfdc looks that up in a `Map` that it has filled earlier, with the real `Date` as a key.
- * From the first date on, `Map.prototype.get` therefore tries the real `Date` in place of the guard.
+ * From the first date on, `Map.prototype.get` therefore also tries the real `Date`.
  */
 type Get = (this: unknown, key: unknown) => unknown;
 

@@ -263,9 +263,7 @@ test('a logger changes neither the checksum of a command nor its limit', async (
         [-1, i],
         [i, i],
       ])
-        expect
-          .soft(await checksumOf('write', places, hasCycle), `${logger} ${places} ${hasCycle}`)
-          .toBe(expected);
+        expect.soft(await checksumOf('write', places, hasCycle), logger).toBe(expected);
 
   const solo = new Solo(machine.create());
   for (let i = 0; i < 8; i += 1) await solo.commands.fill();
