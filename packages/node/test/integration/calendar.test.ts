@@ -1,11 +1,11 @@
 /** Runs the machine of docs/guide/calendar.md in processes with different zones and locales. */
 import { readFileSync } from 'node:fs';
 import { TestApp } from '@rsl/fixtures/node/test-app.ts';
-import { repoPath } from '@rsl/fixtures/paths.ts';
+import { documentPath } from '@rsl/fixtures/paths.ts';
 import { transformSync } from 'esbuild';
 import { expect, test, vi } from 'vitest';
 
-const page = readFileSync(repoPath('docs/guide/calendar.md'), 'utf8');
+const page = readFileSync(documentPath('guide/calendar.md'), 'utf8');
 
 /** For each zone: a start, and the next two times at which it is 09:00 there. */
 const cases = [
