@@ -20,7 +20,8 @@ const data = `
   const next = (() => { let n = 0; return () => ++n; })();
   const nextOf = ((n) => () => ([n] = [n + 1]))(0);
   const remember = (function () { const seen = []; return (x) => seen.push(x); })();
-  const inLoop = []; for (const row of [{ n: 0 }].map((x) => ({ ...x }))) inLoop.push(() => row.n++);
+  const inLoop = [];
+  for (const row of [{ n: 0 }].map((x) => ({ ...x }))) inLoop.push(() => row.n++);
   class Sequence {
     static all = []; static #n = 0; #last = 0; #items = [];
     static bump() { this.#n++; }
@@ -32,6 +33,7 @@ const data = `
   const registry = new Registry();
   const ids = (function* () { for (let i = 0; ; i++) yield i; })();
   const bump = (object) => object.order++;
+  const addToSet = set.add.bind(set), { tick } = new (class { n = 0; tick = () => ++this.n })();
   function counted() { counted.calls = 1; }
   globalThis.shared = { n: 0 };`;
 const files = {
@@ -85,6 +87,8 @@ const changes = [
   'registry.set(1, 1)',
   'ids.next()',
   'counted()',
+  'addToSet(1)',
+  'tick()',
   'shared.n++',
   'imported.n++',
   'other.listed.push(1)',
@@ -132,7 +136,7 @@ test('a command or a query that changes module data fails, and is undone', async
 });
 
 test('testMachine fails such a call too, unless the change is hidden from it', async () => {
-  const hidden = ['weak.set(key, 1)', 'ids.next()', 'shared.n++'];
+  const hidden = ['weak.set(key, 1)', 'ids.next()', 'shared.n++', 'tick()'];
   const visible = changes.filter((text) => !hidden.includes(text));
   const { commands, queries } = await startInTest(data, visible, files);
   for (const [i, text] of visible.entries())
@@ -204,7 +208,9 @@ test.each(runners)("a package's lazy data is not refused: %s", async (_, run) =>
   const app = new TestApp();
   app.link('node_modules/zod', dirname(createRequire(import.meta.url).resolve('zod/package.json')));
   const head = `import { z } from 'zod';
-    const tree = z.object({ tags: z.array(z.string()).default([]), get child() { return tree.optional() } });`;
+    const tree = z.object({
+      tags: z.array(z.string()).default([]), get child() { return tree.optional() },
+    });`;
   const step = 'const value = tree.parse({ child: {} }); value.tags.push("a"); return value.tags';
   const { commands } = await run(head, [step], {}, app);
   expect([await commands.run(0), await commands.run(0)]).toEqual([['a'], ['a']]);
@@ -236,7 +242,7 @@ test('a file that a call loads may set itself up, and is protected from then on'
   expect(await commands.run(0)).toEqual([1]);
 });
 
-test('a start warns of an undeclared cache, but not of a table that is filled at once', async () => {
+test('a start warns of an undeclared cache, but not of a table filled at once', async () => {
   const head = `const seen = new Map(), table = new Map();
     function register(key) { table.set(key, 1); } register('a');
     ['b'].forEach((key) => table.set(key, 2));`;

@@ -307,6 +307,10 @@ function createChangeChecks(data: ModuleData, support: Support) {
       return object;
     },
 
+    /** `method.bind(object)` becomes `__rslBound(method, object, method.bind(object))`. */
+    __rslBound: (method: unknown, object: unknown, bound: (...args: unknown[]) => unknown) =>
+      methods.has(method) ? (...args: unknown[]) => (checkChange(object), bound(...args)) : bound,
+
     /** `assign(object)` becomes `assign(__rslTarget(assign, object))`. */
     __rslTarget: (callee: unknown, object: unknown): unknown => {
       if (nameOf(object) === undefined) return object;

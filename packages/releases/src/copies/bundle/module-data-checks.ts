@@ -133,6 +133,12 @@ export class ModuleDataChecks {
     );
     const text = `static{__rslIsLoading()&&__rslClass(this,o=>[${fields.join()}])}`;
     this.#edits.open(body.start + 1, text);
+    // An instance can live on in its arrow functions alone.
+    const hasArrow = body.body.some(
+      (member) =>
+        member.type === 'PropertyDefinition' && member.value?.type === 'ArrowFunctionExpression',
+    );
+    if (hasArrow) this.#edits.open(body.start + 1, `#__rslSelf=${enter(['this'])};`);
   }
 
   // ---- variables and properties
@@ -197,6 +203,7 @@ export class ModuleDataChecks {
     const isCache = name === 'cache' || this.#scopes.importedNameOf(callee) === 'cache';
     if (isCache && first && first.type !== 'SpreadElement')
       this.#edits.wrap(first, '__rslOwn(__rslMark(),(', '))');
+    if (name === 'bind' && callee.type === 'MemberExpression') this.#checkBound(callee, call);
     if (!path.some(isDeferred)) return;
     if (first && first.type !== 'SpreadElement' && this.#isLodashWriter(callee))
       return this.#edits.wrap(first, '__rslChange((', '))');
@@ -206,10 +213,18 @@ export class ModuleDataChecks {
     }
     if (writerName.test(name) || (name === 'set' && isIdentifier(callee.object, 'Reflect')))
       this.#checkFirst('__rslTarget', callee, call, path);
-    else if (/^(call|apply|bind)$/.test(name) && mayChangeThis(callee.object))
+    else if (/^(call|apply)$/.test(name) && mayChangeThis(callee.object))
       this.#checkFirst('__rslThis', callee.object, call, path);
     else if (callee === call.callee && (name === '' || changingMethodName.test(name)))
       this.#checkMethod(callee, call, path);
+  }
+
+  /** Top-level code may bind a method that a call then uses. */
+  #checkBound({ object: method }: MemberExpression, call: CallExpression): void {
+    const [first] = call.arguments;
+    if (!first || !changingMethodName.test(nameOf(method) ?? '') || isInOptionalChain(call)) return;
+    const texts = [method, first].map(textOfPlainPath);
+    if (!texts.includes(undefined)) this.#edits.wrap(call, `__rslBound(${texts.join()},`, ')');
   }
 
   #isLodashWriter(callee: AnyNode): boolean {
