@@ -2,8 +2,9 @@
 import type { Guard } from './determinism.ts';
 
 /** Returns the stack's frames that have a file, starting with the caller of `guard`. */
-export const callSitesOf = (guard: Guard): NodeJS.CallSite[] =>
-  framesBelow(guard, /* framesMax */ 64).filter((site) => site.getFileName());
+export function callSitesOf(guard: Guard): NodeJS.CallSite[] {
+  return framesBelow(guard, /* framesMax */ 64).filter((site) => site.getFileName());
+}
 
 /** Like `callSitesOf`, but includes the frames of built-in functions. */
 export function framesBelow(guard: Guard, framesMax: number): NodeJS.CallSite[] {

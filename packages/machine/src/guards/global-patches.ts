@@ -47,15 +47,31 @@ function patchFor(kind: Patches | undefined): void {
 
 const functionPrototype = Function.prototype as { bind: (...args: unknown[]) => unknown };
 
+/** Like `guardOf`, but spares each query the lookup while the original stays the same. */
+function memoized<T extends object>(create: (original: T) => T): (original: T) => T {
+  let last: { readonly original: T; readonly adapter: T } | undefined;
+  return (original) => {
+    if (last?.original !== original) last = { original, adapter: guardOf(original, create) };
+    return last.adapter;
+  };
+}
+
+const cloneFor = memoized(adaptClone);
+const ofObjectFor = memoized(adaptGetPrototype);
+const ofReflectFor = memoized(adaptGetPrototype);
+const bindFor = memoized(adaptBind);
+const applyFor = memoized(adaptApply);
+
 function adaptToViews(): () => void {
   const { structuredClone } = globalThis; // Jest's jsdom lacks it.
   const [ofObject, ofReflect] = [Object.getPrototypeOf, Reflect.getPrototypeOf];
-  globalThis.structuredClone &&= guardOf(structuredClone, adaptClone);
-  Object.getPrototypeOf = guardOf(ofObject, adaptGetPrototype);
-  Reflect.getPrototypeOf = guardOf(ofReflect, adaptGetPrototype);
-  const [{ apply }, { bind }] = [Reflect, functionPrototype];
-  functionPrototype.bind = guardOf(bind, adaptBind);
-  Reflect.apply = guardOf(apply, adaptApply);
+  globalThis.structuredClone &&= cloneFor(structuredClone);
+  Object.getPrototypeOf = ofObjectFor(ofObject);
+  Reflect.getPrototypeOf = ofReflectFor(ofReflect);
+  const { apply } = Reflect;
+  const { bind } = functionPrototype;
+  functionPrototype.bind = bindFor(bind);
+  Reflect.apply = applyFor(apply);
   return () => {
     globalThis.structuredClone &&= structuredClone;
     Object.getPrototypeOf = ofObject;

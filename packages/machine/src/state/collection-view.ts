@@ -27,6 +27,11 @@ import {
 
 type Part = 'keys' | 'values' | 'entries';
 
+/** The keys under which a view has the built-in `set` or `add`, and the built-in `size`. */
+const nativeAdd = Symbol('native add');
+const nativeSize = Symbol('native size');
+type Native = { [nativeAdd](key: object, value?: 0): void; readonly [nativeSize]: number };
+
 const deletion = Symbol('deletion');
 const storedKey = new EntryKey('keys', 0);
 
@@ -127,7 +132,7 @@ export class CollectionView extends View {
 
   /** Fails a write by a method that was bound before native-methods.ts could redirect it. */
   checkNativeEntries(): void {
-    if ((this.cell.tag === tags.map ? sizeOfMap(this.value) : sizeOfSet(this.value)) !== 1)
+    if ((this.value as Native)[nativeSize] !== 1)
       this.refuse(' was changed through a bound method of its class; call its own method instead');
   }
 
@@ -288,6 +293,8 @@ function completePrototype(prototype: object, Base: MapConstructor | SetConstruc
     if (key in base) define(key, isIterator ? iterator : methodOf(operation));
   }
   define(Symbol.iterator, iterator);
+  define(nativeAdd, Reflect.get(base, Base === Map ? 'set' : 'add'));
+  Object.defineProperty(prototype, nativeSize, Object.getOwnPropertyDescriptor(base, 'size') ?? {});
   define(inspectKey, inspectView);
   define('constructor', Base);
   define('__proto__', base);
@@ -312,24 +319,13 @@ const refusingTraps = Object.fromEntries(
 /** Returns the only native entry of a view, which fails the code that bypasses its methods. */
 const createNativeEntry = (): object => new Proxy(refusingTraps, refusingTraps);
 
-/** Binds a built-in method or getter, so that native-methods.ts does not redirect it. */
-function bindNative(prototype: object, key: string): (...args: unknown[]) => unknown {
-  const { get: getter, value = getter } = Reflect.getOwnPropertyDescriptor(prototype, key) ?? {};
-  return Function.prototype.call.bind(value as () => unknown);
-}
-
-const addToMap = bindNative(Map.prototype, 'set');
-const addToSet = bindNative(Set.prototype, 'add');
-const sizeOfMap = bindNative(Map.prototype, 'size');
-const sizeOfSet = bindNative(Set.prototype, 'size');
-
 class StoredMap extends Map {
   readonly #view: CollectionView;
 
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToMap(this, createNativeEntry(), 0);
+    (this as unknown as Native)[nativeAdd](createNativeEntry(), 0);
   }
 
   get [viewKey](): CollectionView {
@@ -343,7 +339,7 @@ class StoredSet extends Set {
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToSet(this, createNativeEntry());
+    (this as unknown as Native)[nativeAdd](createNativeEntry());
   }
 
   get [viewKey](): CollectionView {
