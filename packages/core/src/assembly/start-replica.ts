@@ -24,6 +24,7 @@ import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type {
   ConfigChangeService,
+  Repair,
   SnapshotsService,
   SnapshotsServiceContext,
 } from '../ports/optional-parts.ts';
@@ -161,10 +162,7 @@ async function assemble<C, R>(
     const starting = host.connect(applicationOptions, instrumentation);
     const application = (opened.application = starting.application);
     const { engine, progress } = application;
-    const chosen = snapshots && chooseRepair(host.log, context.self, resolved.installed.runtime);
-    // The operator may overrule a recorded outcome without a quorum.
-    const isOverruled = chosen === 'replace-if-agreed' && acceptMismatchAt !== undefined;
-    const repair = isOverruled ? 'rebuild' : chosen;
+    const repair = repairOf(host, options, resolved);
     await restoreState({ ...host.log, logger, repair, checksumAt: host.checksumAt }, progress, {
       startAndLoadSnapshot: async (firstSlot) =>
         snapshots?.start({ ...snapshotsContextOf(starting, membership), repair }, firstSlot),
@@ -185,6 +183,16 @@ async function assemble<C, R>(
     await close(asRslError(error)).catch(() => {});
     throw error;
   }
+}
+
+function repairOf<C, R>(
+  { log }: EngineHost,
+  { acceptMismatchAt, self, snapshots }: ReplicaOptions<C, R>,
+  { installed }: ResolvedOptions,
+): Repair | undefined {
+  const repair = snapshots && chooseRepair(log, self, installed.runtime);
+  // The operator may overrule a recorded outcome without a quorum.
+  return repair === 'replace-if-agreed' && acceptMismatchAt !== undefined ? 'rebuild' : repair;
 }
 
 function snapshotsContextOf(
