@@ -162,11 +162,7 @@ async function assemble<C, R>(
     const starting = host.connect(applicationOptions, instrumentation);
     const application = (opened.application = starting.application);
     const { engine, progress } = application;
-    const repair = repairOf(host, options, resolved);
-    await restoreState({ ...host.log, logger, repair, checksumAt: host.checksumAt }, progress, {
-      startAndLoadSnapshot: async (firstSlot) =>
-        snapshots?.start({ ...snapshotsContextOf(starting, membership), repair }, firstSlot),
-    });
+    await restore(starting, { host, logger, snapshots }, repairOf(host, options, resolved));
     configChange?.start({
       state: application.state,
       group: membership?.group,
@@ -183,6 +179,18 @@ async function assemble<C, R>(
     await close(asRslError(error)).catch(() => {});
     throw error;
   }
+}
+
+function restore(
+  starting: StartingReplica,
+  { host, logger, snapshots }: Pick<Opened, 'snapshots'> & { host: EngineHost; logger: Logger },
+  repair: Repair | undefined,
+): Promise<void> {
+  const { checksumAt, log } = host;
+  return restoreState({ ...log, logger, repair, checksumAt }, starting.application.progress, {
+    startAndLoadSnapshot: async (firstSlot) =>
+      snapshots?.start({ ...snapshotsContextOf(starting, log.membership), repair }, firstSlot),
+  });
 }
 
 function repairOf<C, R>(
