@@ -20,6 +20,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     charge: `user${i - 1}@example.com`,
   }),
   blocker: () => ({ block: 0 }),
+  calendar: () => ({ start: 'Europe/Berlin', remind: 'Asia/Kathmandu' }),
   counter: (i) => ({ reset: undefined, add: i }),
   counters: (i) => ({ increment: `key ${i % 5}` }),
   jobQueue: (i) => ({
