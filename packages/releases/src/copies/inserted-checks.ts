@@ -102,19 +102,32 @@ class ModuleData {
   readonly names = new WeakMap<object, string>();
   /** Each global or sticky regular expression, with its `lastIndex` after loading. */
   readonly patterns: [RegExp, number][] = [];
-  hasBuffers = false;
   /** The scopes that `collect` has not seen yet. */
   readonly scopes: Scope[] = [];
   /** The scopes that were entered to compute the argument of `cache`, by that argument. */
   readonly scopesOfValues = new WeakMap<object, Scope[]>();
   /** Has the application's classes, and their prototypes. */
   readonly ownClasses = new WeakMap<object, ReadFields | undefined>();
+  #hasBuffers = false;
   readonly #support: Support;
   readonly #values = new Map<Scope, unknown[]>();
   readonly #weakMaps = new Set<WeakMap<object, unknown>>();
 
   constructor(support: Support) {
     this.#support = support;
+  }
+
+  /** Returns undefined unless `object` is module data, or a view of its memory. */
+  nameOf(object: unknown): string | undefined {
+    const name = this.names.get(object as object);
+    if (name !== undefined || !this.#hasBuffers) return name;
+    return ArrayBuffer.isView(object) ? this.names.get(object.buffer) : undefined;
+  }
+
+  /** Compilers keep private fields in weak maps, and the entry of a new instance ends with it. */
+  isNewInstance(key: unknown): boolean {
+    if (!isReference(key) || this.names.has(key)) return false;
+    return !this.#support.builtInPrototypes.has(prototypeOf(key) as object);
   }
 
   collect(): void {
@@ -193,7 +206,7 @@ class ModuleData {
 
   #protect(object: object, name: string): void {
     const { nodeTypes: types } = this.#support;
-    this.hasBuffers ||= types.isAnyArrayBuffer(object);
+    this.#hasBuffers ||= types.isAnyArrayBuffer(object);
     if (!types.isRegExp(object)) this.names.set(object, name);
     else if (object.global || object.sticky) this.patterns.push([object, object.lastIndex]);
   }
@@ -258,28 +271,20 @@ const definers = [
 
 /** Returns the functions that refuse a change of module data. */
 function createChangeChecks(data: ModuleData, support: Support) {
-  const { builtInPrototypes, isRestoredAfterCall, refuseIfInCall } = support;
-  const { names } = data;
+  const { isRestoredAfterCall, refuseIfInCall } = support;
   const methods = listChangingMethods();
 
-  const nameOf = (object: unknown): string | undefined =>
-    names.get(object as object) ??
-    (data.hasBuffers && ArrayBuffer.isView(object) ? names.get(object.buffer) : undefined);
-
-  const refuse = (object: unknown): void =>
-    refuseIfInCall('variable', `changed the module data in ${nameOf(object)}, which is not saved`);
+  const refuse = (name: string): void =>
+    refuseIfInCall('variable', `changed the module data in ${name}, which is not saved`);
 
   function checkChange(object: unknown): unknown {
-    if (nameOf(object) !== undefined && !isRestoredAfterCall(object as object)) refuse(object);
+    const name = data.nameOf(object);
+    if (name !== undefined && !isRestoredAfterCall(object as object)) refuse(name);
     return object;
   }
 
-  /** Compilers keep private fields in weak maps, and the entry of a new instance ends with it. */
-  const isNewInstance = (key: unknown): boolean =>
-    isReference(key) && !names.has(key) && !builtInPrototypes.has(prototypeOf(key) as object);
-
   function checkMethod(object: unknown, method: unknown, first?: unknown): void {
-    if (!methods.has(method) || (weakMethods.includes(method) && isNewInstance(first))) return;
+    if (!methods.has(method) || (weakMethods.includes(method) && data.isNewInstance(first))) return;
     checkChange(object);
   }
 
@@ -289,21 +294,21 @@ function createChangeChecks(data: ModuleData, support: Support) {
 
     /** `object.add(a)` becomes `__rslMethod(object, 'add', a).add(a)`, if `a` is a variable. */
     __rslMethod: (object: unknown, key: unknown, first?: unknown): unknown => {
-      if (nameOf(object) !== undefined)
+      if (data.nameOf(object) !== undefined)
         checkMethod(object, Reflect.get(object as object, key as string), first);
       return object;
     },
 
     /** `object[key]()` becomes `__rslHold(object)[__rslMethodKey(__rslHeld(), key)]()`. */
     __rslMethodKey: (object: unknown, key: unknown): unknown => {
-      if (typeof key === 'string' && nameOf(object) !== undefined)
+      if (typeof key === 'string' && data.nameOf(object) !== undefined)
         checkMethod(object, Reflect.get(object as object, key));
       return key;
     },
 
     /** `method.call(object)` becomes `method.call(__rslThis(method, object))`. */
     __rslThis: (method: unknown, object: unknown): unknown => {
-      if (nameOf(object) !== undefined) checkMethod(object, method);
+      if (data.nameOf(object) !== undefined) checkMethod(object, method);
       return object;
     },
 
@@ -313,10 +318,32 @@ function createChangeChecks(data: ModuleData, support: Support) {
 
     /** `assign(object)` becomes `assign(__rslTarget(assign, object))`. */
     __rslTarget: (callee: unknown, object: unknown): unknown => {
-      if (nameOf(object) === undefined) return object;
-      if (definers.includes(callee)) refuse(object);
+      const name = data.nameOf(object);
+      if (name === undefined) return object;
+      if (definers.includes(callee)) refuse(name);
       return writers.includes(callee) ? checkChange(object) : object;
     },
+  };
+}
+
+/** Returns the functions that refuse an assignment to a variable that outlives the call. */
+function createAssignChecks(data: ModuleData, { refuseIfInCall }: Support) {
+  return {
+    /** `name = value` becomes `__rslAssign('name')(name = value)`, for a top-level variable. */
+    __rslAssign: (name: string): typeof identity => {
+      refuseIfInCall('variable', `assigned to the top-level variable ${name}, which is not saved`);
+      return identity;
+    },
+
+    /** Like `__rslAssign`, for a closure's variable. `scope` is false if a call has created it. */
+    __rslAssignIn: (scope: Scope | false, name: string): typeof identity => {
+      if (scope !== false && data.names.has(scope))
+        refuseIfInCall('variable', `assigned to the closure variable ${name}, which is not saved`);
+      return identity;
+    },
+
+    /** Puts a check before an expression. */
+    __rslAfter: (_check: unknown, value: unknown): unknown => value,
   };
 }
 
@@ -350,26 +377,11 @@ export function createChecks(support: Support): Record<string, unknown> {
   return {
     ...createLoadChecks(data, support),
     ...createChangeChecks(data, support),
+    ...createAssignChecks(data, support),
     ...createCatchChecks(support),
 
     /** Starts each function and each iteration of a loop. */
     __rslPoll: pollTimeLimit,
-
-    /** `name = value` becomes `__rslAssign('name')(name = value)`, for a top-level variable. */
-    __rslAssign: (name: string): typeof identity => {
-      refuseIfInCall('variable', `assigned to the top-level variable ${name}, which is not saved`);
-      return identity;
-    },
-
-    /** Like `__rslAssign`, for a closure's variable. `scope` is false if a call has created it. */
-    __rslAssignIn: (scope: Scope | false, name: string): typeof identity => {
-      if (scope !== false && data.names.has(scope))
-        refuseIfInCall('variable', `assigned to the closure variable ${name}, which is not saved`);
-      return identity;
-    },
-
-    /** Puts a check before an expression. */
-    __rslAfter: (_check: unknown, value: unknown): unknown => value,
 
     /** `object[key]` becomes `object[__rslRead(object, key)]`. */
     __rslRead: (object: unknown, given: unknown): unknown => {
