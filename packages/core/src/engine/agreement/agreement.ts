@@ -110,10 +110,9 @@ export class Agreement implements Component {
     // An earlier RSL version cannot say what it has recorded, so what it has executed must do.
     if (checksums !== undefined)
       confirmations.record(from, { checksums, recordedThrough: agreement ? 0 : checksums.through });
-    if (tracker.quorum.voters.includes(from) && this.isListed(from)) {
+    if (tracker.quorum.voters.includes(from) && this.isListed(from))
       this.mixedThrough = Math.max(this.mixedThrough, agreement?.mixedThrough ?? 0);
-      probation.onVoterReply(from, reply);
-    }
+    if (tracker.hasMemberId(from)) probation.onMemberReply(from, reply);
     this.#review();
   }
 
@@ -172,12 +171,12 @@ export class Agreement implements Component {
 
   /** Releases the confirmed answers, and asks for the other confirmations. */
   onTurnEnd(): void {
-    const { application, confirmations, probation, tracker } = this.#deps;
+    const { application, confirmations, poller, probation, tracker } = this.#deps;
     const { voters } = tracker.quorum;
     this.#extendMixedSlots();
     if (probation.isActive && (this.#hasQuorumContact || this.#isVouchedFor)) {
       const { mixedThrough } = this;
-      probation.advance({ confirmations, mixedThrough, statusOf: this.#statusOf });
+      probation.advance({ confirmations, mixedThrough, poller });
     }
     if (this.mixedThrough > this.#confirmedThrough) {
       const through = confirmations.confirmedThrough(voters, this.isListed);

@@ -4,9 +4,9 @@
  * executes, but records no outcomes, saves no snapshot, and counts toward no confirmation and no
  * verdict on a divergence.
  *
- * Probation ends once the replica has the same checksums as each voter, through the last slot that
- * the voter had started at their first contact. That slot bounds what the voter has answered in the
- * belief that this replica shared its runtime.
+ * Probation ends once the replica has the same checksums as each member, through the last slot that
+ * the member had started at their first contact. That slot bounds what the member has answered in
+ * the belief that this replica shared its runtime. Members that do not vote answer callers too.
  */
 import { newestRecordedRange, noOutcomes } from '../../codec/recorded-outcomes.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
@@ -14,17 +14,17 @@ import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import { isSameRuntime, partsOnlyIn } from '../../system/runtime-text.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { StatusPoller } from '../members/status-poller.ts';
 import type { Confirmations } from './confirmations.ts';
 
-/** How long a voter that is absent, or too far behind for a comparison, can prolong a probation. */
+/** How long a member that is absent, or too far behind to be compared, can prolong a probation. */
 const graceMs = 5_000;
 
-/** What `Agreement` knows about the other voters. */
+/** What `Agreement` knows about the other members. */
 export interface ProbationInputs {
   readonly confirmations: Pick<Confirmations, 'compareWith' | 'request'>;
   readonly mixedThrough: Slot;
-  /** Returns the voter's status, if it has replied on its current connection. */
-  statusOf(id: ReplicaId): StatusReply | undefined;
+  readonly poller: Pick<StatusPoller, 'contactWith'>;
 }
 
 export class Probation {
@@ -33,11 +33,11 @@ export class Probation {
   readonly previousRuntime: string | undefined;
   /** The slots up to here were executed before the runtime may have changed, or by a peer. */
   #trustedThrough: Slot;
-  /** For each voter, the slot through which to compare, or 0 once that is done. */
+  /** For each member, the slot through which to compare, or 0 once that is done. */
   readonly #targets = new Map<ReplicaId, Slot>();
-  /** When the grace period of each voter began: at the first quorum, or at the last difference. */
+  /** When the grace period of each member began: at the first quorum, or at the last difference. */
   readonly #graceFromMs = new Map<ReplicaId, number>();
-  /** The voters that differ in a slot which they may have answered. */
+  /** The members that differ in a slot which they may have answered. */
   differing: readonly ReplicaId[] = [];
   isActive: boolean;
 
@@ -65,7 +65,7 @@ export class Probation {
     this.#trustedThrough = Math.max(this.#trustedThrough, slot);
   }
 
-  onVoterReply(from: ReplicaId, { agreement, executedThrough }: StatusReply): void {
+  onMemberReply(from: ReplicaId, { agreement, executedThrough }: StatusReply): void {
     if (this.isActive && !this.#targets.has(from))
       this.#targets.set(from, agreement?.startedThrough ?? executedThrough);
   }
@@ -83,20 +83,20 @@ export class Probation {
   /** Ends the probation if it can. Call in every turn while a quorum of voters has replied. */
   advance(inputs: ProbationInputs): void {
     const { application, logger, peers, self, tracker } = this.#deps;
-    const voters = tracker.quorum.voters.filter((id) => id !== self);
+    const others = tracker.membership.members.flatMap(({ id }) => (id === self ? [] : id));
     // Without a record of another runtime, only the voters can tell whether there has been one.
     const isNeedless =
       this.previousRuntime === undefined && inputs.mixedThrough <= this.#trustedThrough;
     const isAwaited = (id: ReplicaId): boolean =>
-      peers.authorized.has(id) && peers.isMember(id) && inputs.statusOf(id) === undefined;
-    const open = voters.filter((id) =>
+      peers.authorized.has(id) && peers.isMember(id) && inputs.poller.contactWith(id) === undefined;
+    const open = others.filter((id) =>
       isNeedless ? isAwaited(id) && !this.#pollGraceEnd(id) : !this.#tryFinish(id, inputs),
     );
     this.differing = open.filter((id) => inputs.confirmations.compareWith(id).differs);
     if (open.length > 0) return;
     this.isActive = false;
     application.endProbation();
-    const members = isNeedless ? [] : voters.filter((id) => this.#targets.get(id) !== 0);
+    const members = isNeedless ? [] : others.filter((id) => this.#targets.get(id) !== 0);
     if (members.length === 0) return;
     logger.warn(
       { event: 'probation-incomplete', members },
@@ -105,12 +105,13 @@ export class Probation {
     );
   }
 
-  /** Returns true if voter `id` need not be waited for any longer. */
+  /** Returns true if member `id` need not be waited for any longer. */
   #tryFinish(id: ReplicaId, inputs: ProbationInputs): boolean {
     const { application, clock } = this.#deps;
     const target = this.#targets.get(id);
     if (target === 0) return true;
-    if (target === undefined || inputs.statusOf(id) === undefined) return this.#pollGraceEnd(id);
+    if (target === undefined || inputs.poller.contactWith(id) === undefined)
+      return this.#pollGraceEnd(id);
     const { differs, equalThrough } = inputs.confirmations.compareWith(id);
     if (equalThrough >= target || target <= this.#trustedThrough) {
       this.#targets.set(id, 0);
