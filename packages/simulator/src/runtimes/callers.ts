@@ -25,6 +25,7 @@ export class Callers {
   readonly #callers: Caller[] = [];
   /** The last value of each watch that is open. */
   readonly #watched = new Map<Caller, Head | undefined>();
+  readonly #pendingCommands = new Map<number, Caller>();
   #lastId = 0;
 
   constructor(group: RuntimeGroup) {
@@ -34,6 +35,10 @@ export class Callers {
   /** The callers whose processes are running. */
   get running(): readonly Caller[] {
     return this.#callers.filter(({ running }) => !running.isKilled);
+  }
+
+  get hasPendingCommands(): boolean {
+    return [...this.#pendingCommands.values()].some(({ running }) => !running.isKilled);
   }
 
   addLocal(member: RuntimeMember, api: LedgerNode, running: HostProcess): Caller {
@@ -63,6 +68,7 @@ export class Callers {
   /** Resolves with the error, unless the command gets a result or an `ApplicationError`. */
   append(caller: Caller, kind: AppendKind, hasEffect = false): Promise<RslError | undefined> {
     const id = (this.#lastId += 1);
+    this.#pendingCommands.set(id, caller);
     return this.#call(caller, async () => {
       try {
         const head = await caller.api.commands.append({ id, kind, hasEffect }, { timeoutMs });
@@ -72,6 +78,8 @@ export class Callers {
           return { kind: 'error', head: error.data as Head, id };
         if ((error as RslError).outcome === 'not-executed') this.#group.answers.onNotExecuted(id);
         throw error;
+      } finally {
+        this.#pendingCommands.delete(id);
       }
     });
   }

@@ -2,6 +2,7 @@
 import { RslError } from '@rsl/core';
 import type { MembersChange } from '@rsl/node/internal';
 import type { SeededRandom } from '@rsl/testing';
+import type { HostProcess } from '../system/host.ts';
 import type { Runtime } from './ledger-machine.ts';
 import { addressesOf, type RuntimeGroup } from './runtime-group.ts';
 import type { RuntimeMember } from './runtime-member.ts';
@@ -28,7 +29,7 @@ export interface RuntimeFaultOptions {
   readonly absencesMs: readonly number[];
 }
 
-const changeTimeoutMs = 1_500;
+const changeTimeoutMs = 2_000;
 const nodesMax = 8;
 
 export class RuntimeFaults {
@@ -40,6 +41,8 @@ export class RuntimeFaults {
   #wiped: RuntimeMember | undefined;
   /** Stays true after a call that has failed, because its change may still take effect. */
   #isChanging = false;
+  /** The process whose call for a change is pending. */
+  #changeCaller: HostProcess | undefined;
   /** The simulated time at which the last fault so far ends. */
   #endMs = 0;
 
@@ -148,17 +151,20 @@ export class RuntimeFaults {
       promote: promoted.map(({ id }) => id),
     };
     group.log(`node ${caller.id} requests ${JSON.stringify(change)}`);
+    group.count('changes requested');
     this.#isChanging = true;
+    this.#changeCaller = running;
     running
       ?.call(() => node.members.change(change, { timeoutMs: changeTimeoutMs }))
       .then(({ waitingFor }) => {
-        group.count('membership changes');
+        group.count('changes completed');
         this.#isChanging = waitingFor.length > 0;
-      }, this.#ignoreRslError);
+      }, this.#ignoreRslError)
+      .finally(() => (this.#changeCaller = undefined));
   }
 
   get hasEnded(): boolean {
-    return this.#group.world.nowMs >= this.#endMs;
+    return this.#group.world.nowMs >= this.#endMs && this.#changeCaller?.isKilled !== false;
   }
 
   #noteEnd(afterMs: number): number {
@@ -168,6 +174,7 @@ export class RuntimeFaults {
   }
 
   readonly #ignoreRslError = (error: unknown): void => {
-    if (!(error instanceof RslError)) this.#group.timeline.fail(error);
+    if (error instanceof RslError) this.#group.log(`a request fails: ${error.message}`);
+    else this.#group.timeline.fail(error);
   };
 }

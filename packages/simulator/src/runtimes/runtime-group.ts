@@ -15,6 +15,8 @@ import { RuntimeMember, type RuntimeMemberOptions } from './runtime-member.ts';
 export interface RuntimeGroupOptions extends Pick<RuntimeMemberOptions, 'mode' | 'node'> {
   readonly voters: number;
   readonly observers: number;
+  /** The first runtime of each voter, and then of each observer. Defaults to `old`. */
+  readonly runtimes?: readonly Runtime[];
   readonly onTrace?: ((line: string) => void) | undefined;
 }
 
@@ -68,10 +70,10 @@ export class RuntimeGroup {
     return this.all[id - 1] as RuntimeMember;
   }
 
-  /** Creates the group on the runtime `old`. */
   async create(): Promise<void> {
-    const { observers, voters } = this.#options;
-    for (let i = 0; i < voters; i += 1) this.addNode(runtimes.old);
+    const { observers, runtimes: initial = [], voters } = this.#options;
+    const addNode = (): RuntimeMember => this.addNode(initial[this.all.length] ?? runtimes.old);
+    for (let i = 0; i < voters; i += 1) addNode();
     for (const member of this.all) member.start();
     await this.timeline.runUntil('the nodes to start', () => this.all.every(({ node }) => node));
     const { node, running } = this.member(1);
@@ -80,7 +82,7 @@ export class RuntimeGroup {
       running?.call(() => node?.createGroup()),
     );
     if (observers === 0) return;
-    const added = Array.from({ length: observers }, () => this.addNode(runtimes.old));
+    const added = Array.from({ length: observers }, addNode);
     for (const member of added) member.start();
     const adding = running?.call(() => node?.members.add(addressesOf(added), { role: 'observer' }));
     await this.finish('the observers to join', adding);

@@ -12,7 +12,7 @@ export interface RuntimeMemberOptions {
   readonly id: ReplicaId;
   readonly host: Host;
   readonly mode: 'inline' | 'thread';
-  readonly node: Pick<Launch['node'], 'lease' | 'snapshots' | 'timings'>;
+  readonly node: Pick<Launch['node'], 'lease' | 'renewsLostStores' | 'snapshots' | 'timings'>;
   readonly peers: () => MemberAddresses;
   readonly onStarted: (member: RuntimeMember, node: LedgerNode, running: HostProcess) => void;
   readonly onEffect: (member: RuntimeMember, head: Head) => void;

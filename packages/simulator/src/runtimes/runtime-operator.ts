@@ -1,9 +1,9 @@
 /** An operator who does what the errors of a change of runtime advise, and nothing else. */
-import { isRslError, type RslError } from '@rsl/core';
+import { isRslError, RslError } from '@rsl/core';
 import { CheckFailedError } from '../checkers/check.ts';
 import type { Callers } from './callers.ts';
 import { checkBackups, hasIrreconcilableRecords } from './last-resort.ts';
-import { type Runtime, runtimes } from './ledger-machine.ts';
+import { type Entry, type Runtime, runtimes } from './ledger-machine.ts';
 import type { RuntimeGroup } from './runtime-group.ts';
 import type { RuntimeMember } from './runtime-member.ts';
 
@@ -73,7 +73,9 @@ export class RuntimeOperator {
     let hasGoneBack = false;
     for (;;) {
       const errors = await this.#probe();
-      if (errors.size === 0) return this.#checkHistories();
+      // A command that was still under way can make a member diverge after its probe.
+      const histories = errors.size === 0 ? await this.#readHistories() : undefined;
+      if (histories !== undefined) return this.#checkHistories(histories);
       if (world.nowMs > deadlineMs) {
         const lines = [...errors].map(([{ id }, error]) => `node ${id}: ${error?.message}`);
         const text = ['the group did not recover', ...timeline.describeNodes(), ...lines];
@@ -87,17 +89,29 @@ export class RuntimeOperator {
     }
   }
 
-  /** Checks all answers against the history of each member. */
-  async #checkHistories(): Promise<void> {
+  /** Returns undefined unless every member answers, and no command executes meanwhile. */
+  async #readHistories(): Promise<(readonly Entry[])[] | undefined> {
     const group = this.#group;
-    const { all, answers, members, timeline } = group;
-    for (const other of all) if (!members.includes(other)) other.kill();
-    const readings = members.map(async ({ node, running }) =>
-      running?.call(() => node?.queries.entries()),
-    );
-    const histories = await group.finish('the final history', Promise.all(readings));
+    const { newest } = group.answers;
+    const histories: (readonly Entry[])[] = [];
+    for (const { node, running } of group.members) {
+      if (node === undefined || running === undefined) return undefined;
+      const reading = running.call(() => node.queries.entries()).catch((error: unknown) => error);
+      const entries = await group.finish('the final history', reading);
+      if (entries instanceof RslError) return undefined;
+      if (entries instanceof Error) throw entries;
+      histories.push(entries as readonly Entry[]);
+    }
+    return group.answers.newest === newest && !this.#callers.hasPendingCommands
+      ? histories
+      : undefined;
+  }
+
+  async #checkHistories(histories: readonly (readonly Entry[])[]): Promise<void> {
+    const { all, answers, members, timeline } = this.#group;
     const entries = histories[0] ?? [];
-    for (const history of histories) answers.checkAgainst(history ?? []);
+    for (const history of histories) answers.checkAgainst(history);
+    for (const other of all) if (!members.includes(other)) other.kill();
     await timeline.runUntil('all effects', () => answers.hasAllEffectsOf(entries));
     await timeline.runUntil('all watches', () => this.#callers.haveWatchesReached(entries.length));
     answers.checkAgainst(entries);

@@ -52,7 +52,7 @@ export class RuntimeSimulation {
     this.#faultPhaseMs = faultPhaseMs;
     const faultOptions = { random, runtimes: choices, absencesMs };
     this.#faults = new RuntimeFaults(group, this.#operator, faultOptions);
-    this.#faultKinds = ['restart', ...runtimeFaultKinds.filter(() => random.chance(40))];
+    this.#faultKinds = ['restart', ...runtimeFaultKinds.filter(() => random.chance(35))];
     group.count(this.#isCorrect ? 'correct programs' : 'runtime-dependent programs');
     group.onStarted = (member, node, running) => {
       const caller = this.#callers.addLocal(member, node, running);
@@ -85,11 +85,9 @@ export class RuntimeSimulation {
     if (random.chance(50)) this.#callers.watch(client);
     this.#phase = 'faults';
     this.#makeCalls(client, this.#isCorrect ? 0 : random.pick([0, 0, 2, 10]));
-    for (const endMs = world.nowMs + this.#faultPhaseMs; world.nowMs < endMs; ) {
-      await timeline.advance(random.nextInt(random.pick([100, 700])));
-      this.#strike(client);
-    }
-    await timeline.advance(100);
+    for (let atMs = 0; atMs < this.#faultPhaseMs; atMs += random.nextInt(random.pick([100, 700])))
+      world.schedule(atMs, () => this.#strike(client));
+    await timeline.advance(this.#faultPhaseMs + 100);
     this.#phase = 'aftermath';
     await timeline.runUntil('the faults to end', () => this.#faults.hasEnded);
     this.#phase = 'recovery';
