@@ -71,6 +71,7 @@ export interface LocalApplicationOptions {
    * Reads and commands are rejected until the engine finds that a quorum agrees with this replica.
    */
   readonly recordedDivergence?: RecordedDivergence | undefined;
+  readonly startCount?: number;
   /** What the slots in the log produced when this replica first executed them. */
   readonly outcomes?: RecordedOutcomes | undefined;
   readonly acceptMismatchAt?: Slot | undefined;
@@ -676,6 +677,7 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
   const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
+    isRestart: (options.startCount ?? 0) > 0,
     recent: options.recentOutcomes,
     runtime: describeRuntime(stateMachine.runtimeParts),
     unfinishedSlot: stateMachine.watchdog?.unfinished?.slot,

@@ -55,6 +55,8 @@ export interface JournalOptions {
   readonly recent?: RecentOutcomes | undefined;
   /** See `describeRuntime`. Given only by a replica, which may then be on probation. */
   readonly runtime?: string;
+  /** True if the log has been used before. Without records, that may have been on any runtime. */
+  readonly isRestart?: boolean;
   /** The slot in which an earlier process has ended, if known. All before it have executed. */
   readonly unfinishedSlot?: Slot | undefined;
   /** See the option of the same name. */
@@ -66,7 +68,7 @@ export class OutcomeJournal {
   readonly #releases: Releases | undefined;
   readonly #options: JournalOptions;
   readonly #jsRuntime: string;
-  /** True from a start on another runtime until the voters have been compared; see `Probation`. */
+  /** True after a possible change of runtime, until the members are compared; see `Probation`. */
   #isOnProbation: boolean;
   /** True if slots without a record have executed on probation. No snapshot may include them. */
   hasUnprovenSlots = false;
@@ -92,8 +94,10 @@ export class OutcomeJournal {
     this.#generation = this.#recorded.generation;
     const { runtime } = options;
     this.#jsRuntime = runtime ?? jsRuntime.describe();
-    const previous = newestRecordedRange(this.#recorded)?.jsRuntime ?? this.#jsRuntime;
-    this.#isOnProbation = runtime !== undefined && !isSameRuntime(previous, runtime);
+    const previous = newestRecordedRange(this.#recorded)?.jsRuntime;
+    this.#isOnProbation =
+      runtime !== undefined &&
+      (previous === undefined ? options.isRestart === true : !isSameRuntime(previous, runtime));
     const recent = options.recent?.read() ?? { runtime: '', outcomes: [] };
     const lastRecordedSlot = this.#lastRecordedSlot;
     const notes = recent.outcomes.filter(({ slot }) => slot > lastRecordedSlot);

@@ -189,7 +189,7 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
 
 /** What the application must know about the log at startup. Survives structured cloning. */
 export interface OpenedLog
-  extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
+  extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence' | 'startCount'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
   /** The agreed skips, and those that the `skip` option asks for. */
@@ -197,10 +197,10 @@ export interface OpenedLog
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
-  const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
+  const { info, membership, outcomes = noOutcomes, recordedDivergence, startCount } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
   const skips = { agreed: recovered.skippedSlots, requested: skipPlan.requested };
-  const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
+  const history = { outcomes, recordedDivergence, startCount, decidedThrough, firstSlot, skips };
   return { store: info.store, membership, ...history };
 }
 
