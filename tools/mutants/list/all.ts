@@ -1,5 +1,6 @@
 /** Every hand-written mutant. */
 import type { Mutant } from '../mutant.ts';
+import { agreementMutants } from './agreement.ts';
 import { executionMutants } from './execution.ts';
 import { healthMutants } from './health.ts';
 import { paxosMutants } from './paxos.ts';
@@ -10,6 +11,7 @@ import { versionMutants } from './versions.ts';
 import { watchAndEffectMutants } from './watches-and-effects.ts';
 
 export const mutants: readonly Mutant[] = [
+  ...agreementMutants,
   ...executionMutants,
   ...healthMutants,
   ...paxosMutants,

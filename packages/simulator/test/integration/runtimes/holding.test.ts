@@ -87,9 +87,9 @@ test('a held result survives a power loss of its quorum, and a start on another 
 test('while runtimes differ, canStop keeps a quorum that executes', () =>
   runScript({ runtimes: [old, old, next], mode: 'thread' }, async (s) => {
     // The engine's thread goes on voting.
-    s.group.member(3).running?.pause(8_000);
+    s.group.member(3).running?.pause(12_000);
     await s.append(1, 'plain');
-    await s.wait(3_000);
+    await s.wait(5_000);
     const { canStop } = await s.finish(s.call(2, ({ replica }) => replica.canStop()));
     if (canStop) await s.close(2);
     await s.append(1, 'plain');

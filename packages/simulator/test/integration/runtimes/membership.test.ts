@@ -22,25 +22,26 @@ describe('a change that gives new members on another runtime the majority', () =
       await s.finish(change(s, { add: await startJoiners(s), remove: [2, 3] }));
     }));
 
-  test.each([0, 20, 40, 80, 160])('covers a command that comes %i ms later', (delayMs) =>
-    runScript({ observers: 2, runtimes: [old, old, old, next, next] }, async (s) => {
-      s.setDiskLatency(40, 4, 5);
-      await s.append(1, 'plain');
-      const changed = change(s, { promote: [4, 5], remove: [2, 3] });
-      await s.wait(delayMs);
-      await s.finish(s.callers.append(s.on(1), 'computed'));
+  test.each([
+    ['an old leader', old],
+    ['a leader on their runtime', next],
+  ])('covers a command that comes at the last moment, under %s', async (_, leader) => {
+    const options = { observers: 2, runtimes: [leader, old, old, next, next] };
+    const edit = { promote: [4, 5], remove: [2, 3] };
+    // Runs are repeatable, so a first one shows when the change takes effect.
+    let changeMs = 0;
+    await runScript(options, async (s) => {
+      const changed = change(s, edit);
+      for (; s.group.voters.includes(s.group.member(2)); changeMs += 1) await s.wait(1);
       await s.finish(changed);
-    }),
-  );
-
-  test.each([0, 1, 2, 4])('does not let a leader on that runtime escape (%i ms)', (delayMs) =>
-    runScript({ observers: 2, runtimes: [next, old, old, next, next] }, async (s) => {
-      const changed = change(s, { promote: [4, 5], remove: [2, 3] });
-      await s.wait(delayMs);
+    });
+    await runScript(options, async (s) => {
+      const changed = change(s, edit);
+      await s.wait(changeMs - 12);
       await s.finish(s.callers.append(s.on(2), 'computed'));
       await s.finish(changed);
-    }),
-  );
+    });
+  });
 
   test('completes under constant load', () =>
     runScript({}, async (s) => {

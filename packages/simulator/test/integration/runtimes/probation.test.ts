@@ -45,8 +45,8 @@ describe('a majority that crashes before recording an answer, and starts on anot
       await s.start(next, 2, 3);
     }));
 
-  test('saves no snapshot that it would load after going back', () =>
-    runScript({ node: { snapshots: { everySlots: 5 } } }, async (s) => {
+  test.each([false, true])('saves no snapshot of that slot (without records: %s)', (isUnused) =>
+    runScript({ isUnused, node: { snapshots: { everySlots: 5 } } }, async (s) => {
       await answerAndCrash(s);
       await s.start(next, 2, 3);
       for (let i = 0; i < 30; i += 1) {
@@ -55,7 +55,8 @@ describe('a majority that crashes before recording an answer, and starts on anot
       }
       await s.close(2, 3);
       await s.start(old, 2, 3);
-    }));
+    }),
+  );
 
   test('waits for the member that has answered, if that is cut off for a while', () =>
     runScript({}, async (s) => {
@@ -83,9 +84,11 @@ describe('a majority that crashes before recording an answer, and starts on anot
     }));
 
   test('makes canStop refuse the member that has answered', () =>
-    runScript({}, async (s) => {
+    runScript({ mode: 'thread' }, async (s) => {
       await answerAndCrash(s);
       await s.start(next, 2, 3);
+      // They vote, but have yet to execute the slot and show the difference.
+      for (const id of [2, 3]) s.group.member(id).running?.pause(3_500);
       await s.wait(400);
       const { canStop } = await s.finish(s.call(1, ({ replica }) => replica.canStop()));
       if (!canStop) return;

@@ -15,8 +15,7 @@ export class ScriptedGroup {
   readonly #local = new Map<number, Caller>();
 
   constructor(options: Partial<RuntimeGroupOptions>) {
-    const onTrace = process.env['RSL_TRACE'] ? console.log : undefined;
-    const defaults = { voters: 3, observers: 0, mode: 'inline', node: {}, onTrace } as const;
+    const defaults = { voters: 3, observers: 0, mode: 'inline', node: {} } as const;
     this.group = new RuntimeGroup({ ...defaults, ...options }, new SeededRandom(1));
     this.callers = new Callers(this.group);
     this.operator = new RuntimeOperator(this.group, this.callers, { mayAct: true });
