@@ -22,9 +22,9 @@ test('every mutant applies exactly once', () => {
   expect(problems).toEqual([]);
 });
 
-test('there are at most 175 mutants, each with a unique name and a killer that exists', () => {
+test('there are at most 180 mutants, each with a unique name and a killer that exists', () => {
   const names = mutants.map(({ name }) => name);
-  expect(names.length).toBeLessThanOrEqual(175);
+  expect(names.length).toBeLessThanOrEqual(180);
   expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
   expect(mutants.filter(({ killer }) => !existsSync(join(root, killer)))).toEqual([]);
 });

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { next, old, runScript, type ScriptedGroup } from './scripted-group.ts';
 
-describe('a majority that crashes before recording an answer, and starts on another runtime', () => {
+describe('a majority that crashes before recording an answer, and changes its runtime', () => {
   async function answerAndCrash(s: ScriptedGroup) {
     await s.append(1, 'computed');
     s.kill(2, 3);
