@@ -11,7 +11,8 @@ import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 
 /** A seed and its overrides. Serializable as JSON, for workers and replay commands. */
-export interface SeedCase extends Pick<InternalSimulationOptions, 'mode' | 'stateOnDisk'> {
+export interface SeedCase
+  extends Pick<InternalSimulationOptions, 'mode' | 'renamesRuntimes' | 'stateOnDisk'> {
   readonly seed: number;
   /** Runs the scenario in which runtimes change, to which no other override applies. */
   readonly runtimes?: boolean;

@@ -219,7 +219,7 @@ export class SimGroup {
       admit: (from, frame) =>
         !this.faults.election.shouldDropFrame(from.id, self().id, frame) &&
         admitFrame(this.faults.context, from, self(), frame),
-      starting: () => this.faults.network.beforeStart(self()),
+      starting: () => this.#beforeStart(self()),
       hostOpened: (host) => this.neighbor.start(self(), host),
       started: () => {
         checkers.wastedBytes.onRestart();
@@ -235,6 +235,14 @@ export class SimGroup {
         timeline.fail(new CheckFailedError('safety', `replica ${self().id}: ${message}`)),
       guard: (run) => checkers.runGuarded(run),
     };
+  }
+
+  #beforeStart(process: SimProcess): void {
+    const { host, startCount } = process;
+    const random = host.random.fork(`runtime ${startCount}`);
+    if (this.environment.plan.options.renamesRuntimes === true && random.chance(30))
+      host.runtimeName = random.pick(['the simulator', 'another simulator']);
+    this.faults.network.beforeStart(process);
   }
 
   #createMachine(process: SimProcess, version: number, running: HostProcess): StateMachine {

@@ -61,6 +61,8 @@ export interface InternalSimulationOptions extends SimulationOptions, ResourceOp
   readonly mode?: NodeMode;
   /** Whether the state is in a store on disk. Needs the default machine and workload. */
   readonly stateOnDisk?: boolean;
+  /** If true, a node sometimes starts on a runtime of another name, with the same results. */
+  readonly renamesRuntimes?: boolean;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
   readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */
