@@ -21,7 +21,13 @@ function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>
 test('a node runs commands, queries, sessions and streams, and closes when disposed', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1]);
-  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'releases', 'snapshots']);
+  expect(readdirSync(group.dataDir(1))).toEqual([
+    'address.json',
+    'log',
+    'recent-outcomes',
+    'releases',
+    'snapshots',
+  ]);
   expect(await node.queries.balance('alice', { consistency: 'local' })).toBe(5n);
   await expect(node.commands.deposit({ id: 'bob', amount: 1n })).rejects.toThrow(ApplicationError);
   const session = await node.openSession();
@@ -78,7 +84,12 @@ test('the log, the snapshot store and the transport can be replaced', async () =
     transport: tcp(group.address(1)),
   });
   await node.snapshots.saveNow();
-  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log-location', 'releases']);
+  expect(readdirSync(group.dataDir(1))).toEqual([
+    'address.json',
+    'log-location',
+    'recent-outcomes',
+    'releases',
+  ]);
   expect(await connectTo(group.address(2)).queries.balance('alice', patiently)).toBe(5n);
 });
 
