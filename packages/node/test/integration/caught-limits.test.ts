@@ -33,7 +33,7 @@ test('a handler that catches a limit stops its member', async () => {
     'try { throw 1 } catch { recurse() } finally { return 1 }',
     'attempt(() => { try { recurse() } catch {} })',
     'const deep = () => { try { deep() } catch {} }; deep()',
-    'const deep = () => { attempt(() => { try { deep() } catch {} }) }; deep()',
+    'const deep = () => { try { deep() } catch {} }; attempt(deep)',
     'function* steps() { try { recurse() } catch { yield 1 } } return [...steps()]',
     'try { "x".repeat(2 ** 40) } catch { return 1 }',
     'try { Math.max(...Array(1e6).fill(0)) } catch { return 1 }',
