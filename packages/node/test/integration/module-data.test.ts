@@ -34,6 +34,13 @@ const data = `
   const ids = (function* () { for (let i = 0; ; i++) yield i; })();
   const bump = (object) => object.order++;
   const addToSet = set.add.bind(set), { tick } = new (class { n = 0; tick = () => ++this.n })();
+  const boundArgument = bump.bind(null, { order: 0 }), link = new URL('https://example.com');
+  const { take } = new (class {
+    n = 0;
+    constructor() { this.take = this.take.bind(this); }
+    take() { return ++this.n; }
+  })();
+  const { count } = new (class { constructor() { this.n = 0; this.count = () => ++this.n; } })();
   function counted() { counted.calls = 1; }
   globalThis.shared = { n: 0 };`;
 const files = {
@@ -89,6 +96,10 @@ const changes = [
   'counted()',
   'addToSet(1)',
   'tick()',
+  'boundArgument()',
+  'take()',
+  'count()',
+  'link.searchParams.append("a", "1")',
   'shared.n++',
   'imported.n++',
   'other.listed.push(1)',
@@ -137,6 +148,7 @@ test('a command or a query that changes module data fails, and is undone', async
 
 test('testMachine fails such a call too, unless the change is hidden from it', async () => {
   const hidden = ['weak.set(key, 1)', 'ids.next()', 'shared.n++', 'tick()'];
+  hidden.push('boundArgument()', 'take()', 'count()', 'link.searchParams.append("a", "1")');
   const visible = changes.filter((text) => !hidden.includes(text));
   const { commands, queries } = await startInTest(data, visible, files);
   for (const [i, text] of visible.entries())
@@ -245,13 +257,17 @@ test('a file that a call loads may set itself up, and is protected from then on'
 test('a start warns of an undeclared cache, but not of a table filled at once', async () => {
   const head = `const seen = new Map(), table = new Map();
     function register(key) { table.set(key, 1); } register('a');
-    ['b'].forEach((key) => table.set(key, 2));`;
+    ['b'].forEach((key) => table.set(key, 2));
+    const money = { add: (a, b) => a + b };`;
   const app = new TestApp();
   const found: unknown[] = [];
   const logger = { ...app.logger, warn: (fields: object) => void found.push(fields) };
-  await app.startMachine((await app.deploy(machineSource('seen.set(1, 1)', head))).machine, {
-    logger,
-  });
+  await app.startMachine(
+    (await app.deploy(machineSource('seen.set(1, money.add(1, 2))', head))).machine,
+    {
+      logger,
+    },
+  );
   expect(found).toContainEqual({ event: 'undeclared-cache', variables: ['seen in index.js'] });
 });
 

@@ -188,6 +188,7 @@ class ModuleData {
     if (types.isMap(object))
       for (const entry of Map.prototype.entries.call(object)) entry.forEach(add);
     const prototype = prototypeOf(object);
+    if (prototype === URL.prototype) add((object as URL).searchParams);
     // This covers `Object.create(defaults)`.
     const hasClass = prototype !== null && Object.hasOwn(prototype, 'constructor');
     if (!hasClass) add(prototype);
@@ -228,6 +229,12 @@ function createLoadChecks(data: ModuleData, { isTopLevel }: Support) {
     __rslClass: (target: { name: unknown; prototype: object }, readFields?: ReadFields): void => {
       data.ownClasses.set(target, readFields).set(target.prototype, readFields);
       enter({ [typeof target.name === 'string' ? target.name : 'a class']: () => target });
+    },
+
+    /** Wraps each argument of `bind`, which no variable may reach. */
+    __rslKeep: (value: unknown): unknown => {
+      if (isTopLevel()) enter({ 'a bound function': () => value });
+      return value;
     },
 
     /** `cache(f())` becomes `cache(__rslOwn(__rslMark(), f()))`, to include the closures of `f`. */

@@ -45,6 +45,8 @@ export class ModuleDataChecks {
   readonly #imported = new Set<string>();
   /** The checks to put before each assignment, once the walk has reached it. */
   readonly #assignments = new Map<AnyNode, string[]>();
+  /** The functions whose `this` can live on in an arrow function. */
+  readonly #sharingThis = new Set<AnyNode>();
   readonly #scopeNumbers = new Map<AnyNode, number>();
 
   constructor(scopes: Scopes, edits: Edits) {
@@ -60,6 +62,8 @@ export class ModuleDataChecks {
     switch (node.type) {
       case 'Identifier':
         return this.#noteVariable(node, node.name, path);
+      case 'ThisExpression':
+        return this.#noteThis(path);
       case 'MemberExpression':
         return this.#visitMember(node, path);
       case 'AssignmentExpression':
@@ -110,6 +114,7 @@ export class ModuleDataChecks {
   #enterFunction(node: Function & AnyNode): void {
     const { body } = node;
     const names = this.#scopes.listLasting(node);
+    if (this.#sharingThis.has(node)) names.push('this');
     const isAssigned = this.#scopes.isAssignedByClosure(node);
     if (names.length === 0 && !isAssigned) return;
     const [text, scope] = [enter(names), this.#scopeNameOf(node)];
@@ -149,6 +154,12 @@ export class ModuleDataChecks {
     if (!owner || !assignment) return;
     const check = `__rslAssignIn(${this.#scopeNameOf(owner)},${JSON.stringify(name)})`;
     this.#assignments.set(assignment, [...(this.#assignments.get(assignment) ?? []), check]);
+  }
+
+  #noteThis(path: Path): void {
+    const enclosing = path.filter(isDeferred);
+    const owner = enclosing.find(({ type }) => type !== 'ArrowFunctionExpression');
+    if (owner !== undefined && owner !== enclosing[0]) this.#sharingThis.add(owner);
   }
 
   #checkVariables(assignment: AnyNode, expression: AnyNode): void {
@@ -219,8 +230,10 @@ export class ModuleDataChecks {
       this.#checkMethod(callee, call, path);
   }
 
-  /** Top-level code may bind a method that a call then uses. */
+  /** Top-level code may bind a method, or an argument, that a call then uses. */
   #checkBound({ object: method }: MemberExpression, call: CallExpression): void {
+    for (const argument of call.arguments)
+      if (argument.type !== 'SpreadElement') this.#edits.wrap(argument, '__rslKeep((', '))');
     const [first] = call.arguments;
     if (!first || !changingMethodName.test(nameOf(method) ?? '') || isInOptionalChain(call)) return;
     const texts = [method, first].map(textOfPlainPath);

@@ -16,6 +16,8 @@ export function findUndeclaredCache(
   if (variable?.scope.type !== 'module' || variable.name.startsWith('_')) return undefined;
   const value = scopes.onlyValueOf(variable);
   if (value === undefined || !scopes.createsObject(value)) return undefined;
+  // A method of a plain object is the application's own, even if it is named `add` or `set`.
+  if (value.type === 'ObjectExpression' && path[0].type === 'CallExpression') return undefined;
   return mayRunInCall(path, scopes) ? variable.name : undefined;
 }
 
