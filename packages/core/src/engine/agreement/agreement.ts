@@ -151,6 +151,20 @@ export class Agreement implements Component {
     return reply.agreement === undefined || reply.agreement.standing === 'answering';
   }
 
+  /**
+   * Without links to a quorum, nothing can be confirmed here. What a peer has computed too, and has
+   * been free to answer, may leave this replica as well.
+   */
+  get #vouchedThrough(): Slot {
+    if (this.#hasQuorumContact || this.runtimesDiffer) return 0;
+    const { confirmations, poller, tracker } = this.#deps;
+    const slots = tracker.membership.members.map(({ id }) => {
+      const status = this.#vouches(id) ? poller.contactWith(id)?.reply.agreement : undefined;
+      return Math.min(status?.startedThrough ?? 0, confirmations.compareWith(id).equalThrough);
+    });
+    return Math.max(0, ...slots);
+  }
+
   #extendMixedSlots(): void {
     if (this.runtimesDiffer || this.#deps.probation.hasChangedRuntime)
       this.mixedThrough = Math.max(this.mixedThrough, this.#startedThrough);
@@ -179,7 +193,8 @@ export class Agreement implements Component {
       probation.advance({ confirmations, mixedThrough, poller });
     }
     if (this.mixedThrough > this.#confirmedThrough) {
-      const through = confirmations.confirmedThrough(voters, this.isListed);
+      const recordedThrough = confirmations.confirmedThrough(voters, this.isListed);
+      const through = Math.max(recordedThrough, this.#vouchedThrough);
       if (through > this.#confirmedThrough)
         application.releaseAnswers((this.#confirmedThrough = through));
     }

@@ -96,3 +96,23 @@ test('while runtimes differ, canStop keeps a quorum that executes', () =>
     if (canStop) await s.start(old, 2);
     s.group.member(3).running?.pause(0);
   }));
+
+test('after a change of runtime, an observer answers with a link to the leader alone', () =>
+  runScript({ observers: 1 }, async (s) => {
+    for (const id of [1, 2, 3, 4]) {
+      await s.close(id);
+      await s.start(next, id);
+      await s.wait(1_000);
+      await s.append(id, 'plain');
+    }
+    await s.lead(1);
+    await s.close(4);
+    const { network, world } = s.group;
+    const observer = s.group.member(4).host;
+    for (const { host } of [s.group.member(2), s.group.member(3)])
+      for (const link of [network.link(observer, host), network.link(host, observer)])
+        link.cutUntilMs = world.nowMs + 10_000;
+    await s.start(next, 4);
+    await s.wait(6_000);
+    await s.append(4, 'plain');
+  }));
