@@ -14,7 +14,7 @@ afterEach(async () => {
 
 async function answerWith(reply: Uint8Array): Promise<string> {
   const raw = await clients.RawServer.open();
-  onTestFinished(async () => void (await raw.close()));
+  onTestFinished(() => raw.close());
   raw.server.on('connection', (socket) => socket.once('data', () => socket.write(reply)));
   return raw.address;
 }

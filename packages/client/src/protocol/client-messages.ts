@@ -409,12 +409,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'hello':
       return readHello(fields, next);
     case 'welcome':
-      try {
-        return readWelcome(fields, next);
-      } catch {
-        // A replica of a later version would have sent a refusal, so this one is older.
-        throw frameError(describeOlderReplica(clientProtocolVersion));
-      }
+      return readWelcomeOfThisVersion(fields, next);
     case 'refused':
       return { kind, reason: textOf(next()) };
     case 'leader':
@@ -474,6 +469,15 @@ function readHello(fields: Frame['fields'], next: () => Uint8Array): Hello {
   if (fields.remaining === 0) return hello;
   const credentials = { username: textOf(next()), password: textOf(next()) };
   return { ...hello, auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) } };
+}
+
+function readWelcomeOfThisVersion(fields: Frame['fields'], next: () => Uint8Array): Welcome {
+  try {
+    return readWelcome(fields, next);
+  } catch {
+    // A replica of a later version would have sent a refusal, so this one is older.
+    throw frameError(describeOlderReplica(clientProtocolVersion));
+  }
 }
 
 function readWelcome(fields: Frame['fields'], next: () => Uint8Array): Welcome {

@@ -7,7 +7,7 @@ import { Consumer, type counters, evaluations, WatchedGroup } from '../watch-fix
 
 /** Makes `replica` hold its answers. Each confirmation ends when the test says so. */
 function hold(replica: Replica) {
-  const pending: { resolve(): void; reject(error: Error): void }[] = [];
+  const pending: { resolve: () => void; reject: (error: Error) => void }[] = [];
   const confirm = vi
     .spyOn(replica, 'confirm')
     .mockImplementation(() => new Promise((resolve, reject) => pending.push({ resolve, reject })));

@@ -292,10 +292,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return writeConfirmReply(message, fields);
     case 'link-probe':
     case 'link-echo':
-      fields.u8(probeRoutes.indexOf(message.route));
-      fields.u64(message.sentAtMs);
-      if (isPadded(message)) fields.raw(deliveryPadding);
-      return;
+      return writeProbe(message, fields);
     case 'report-reply':
       return writeText(Buffer.from(message.text ?? '', 'latin1'), fields);
     case 'report-request':
@@ -314,9 +311,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'not-admitted':
       return fields.u8(refusalReasons.indexOf(message.reason));
     case 'store-version':
-      fields.u8(message.wantsReply ? 1 : 0);
-      writeVersion(message, fields);
-      return writeVersion(message.atStartup, fields);
+      return writeStoreVersion(message, fields);
     case 'store-version-reply':
       fields.u64(message.nonce);
       fields.u8(message.isRollback ? 1 : 0);
@@ -336,6 +331,12 @@ export function readEngineMessage(frame: Frame): EngineMessage | undefined {
   frame.fields.end();
   frame.values.end();
   return message;
+}
+
+function writeProbe(probe: LinkProbe, fields: ByteWriter): void {
+  fields.u8(probeRoutes.indexOf(probe.route));
+  fields.u64(probe.sentAtMs);
+  if (isPadded(probe)) fields.raw(deliveryPadding);
 }
 
 function readProbe(kind: LinkProbe['kind'], { fields }: Frame): LinkProbe {
@@ -394,10 +395,8 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       if (reason === undefined) throw frameError('unknown reason for a refusal');
       return { kind, reason };
     }
-    case 'store-version': {
-      const wantsReply = fields.u8() === 1;
-      return { kind, wantsReply, ...readVersion(fields), atStartup: readVersion(fields) };
-    }
+    case 'store-version':
+      return readStoreVersion(fields);
     case 'store-version-reply': {
       const nonce = fields.u64();
       return { kind, nonce, isRollback: fields.u8() === 1, position: fields.u64() };
@@ -419,6 +418,18 @@ function readRoute(fields: ByteReader): ProbeRoute {
   const route = probeRoutes[fields.u8()];
   if (route === undefined) throw frameError('unknown route of a link probe');
   return route;
+}
+
+function writeStoreVersion(message: StoreVersionMessage, fields: ByteWriter): void {
+  fields.u8(message.wantsReply ? 1 : 0);
+  writeVersion(message, fields);
+  writeVersion(message.atStartup, fields);
+}
+
+function readStoreVersion(fields: ByteReader): StoreVersionMessage {
+  const wantsReply = fields.u8() === 1;
+  const version = readVersion(fields);
+  return { kind: 'store-version', wantsReply, ...version, atStartup: readVersion(fields) };
 }
 
 function writeVersion(version: Omit<StoreVersion, 'store'>, fields: ByteWriter): void {

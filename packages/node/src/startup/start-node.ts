@@ -133,8 +133,7 @@ export async function assembleNode(
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
-    if (ownsLog) recordLogLocation(dataDir, log);
-    if (ownsLog) warnOfFileSystem(dataDir, logger);
+    if (ownsLog) finishDirectory(dataDir, log, logger);
     if (isLocal && ownsLog) await startLocalGroup(node, { ...options, dataDir }, logger);
     const gateway = { administer: createAdministration(node, members, logger), clock, logger };
     node.clients = await serve(replica, network, { ...gateway, stateMachine, users });
@@ -156,6 +155,11 @@ async function claimDirectory(
   checkDirectoryKind(dataDir, isLocalNode(options));
   await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   return isLocalNode(options) ? markLocalDirectory(dataDir) : undefined;
+}
+
+function finishDirectory(dataDir: string, log: Storage['log'], logger: Logger): void {
+  recordLogLocation(dataDir, log);
+  warnOfFileSystem(dataDir, logger);
 }
 
 /** `retired` resolves once this node was removed, and no member needs its log any more. */

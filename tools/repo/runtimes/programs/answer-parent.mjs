@@ -2,12 +2,13 @@
 export const describeError = (error) => `${error.code}: ${error.message}`;
 
 export function answerParent(calls) {
-  process.on('message', async ({ id, name, argument }) => {
+  const answer = async ({ id, name, argument }) => {
     try {
       process.send({ id, result: await calls[name](argument) });
     } catch (error) {
       process.send({ id, error: describeError(error) });
     }
-  });
+  };
+  process.on('message', (message) => void answer(message));
   process.on('disconnect', () => process.exit());
 }
