@@ -14,8 +14,10 @@ type Method = (this: unknown, ...args: unknown[]) => unknown;
 const { apply } = Reflect;
 /** Maps each built-in method to a function that also accepts a view. */
 const adapters = new Map<unknown, Method>();
+/** Bound now, because a later wrapper of `Map.prototype.get` would call `apply`, and so recurse. */
+const adapterOf = adapters.get.bind(adapters);
 const adapted = <T>(value: T): T =>
-  typeof value === 'function' ? ((adapters.get(value) as T | undefined) ?? value) : value;
+  typeof value === 'function' ? ((adapterOf(value) as T | undefined) ?? value) : value;
 
 function createAdapter(native: Method, key: string, isInstance: (value: unknown) => boolean) {
   return Object.freeze(function (this: unknown, ...args: unknown[]): unknown {
