@@ -46,3 +46,12 @@ test('allows for a long round trip until a response shows that it has become sho
   timeout.onResponse();
   expect(wait(timeout)).toBe(2_000);
 });
+
+test('a response that closely follows a slow one does not undo its longer timeout', () => {
+  const timeout = new ResponseTimeout(defaultClientTimings);
+  wait(timeout, 1_900);
+  timeout.onResponse();
+  wait(timeout, 100);
+  timeout.onResponse();
+  expect(wait(timeout)).toBe(3_700);
+});

@@ -20,6 +20,8 @@ export class ResponseTimeout {
   /** The length of the current wait, as of the last tick. */
   #waitedMs = 0;
   #timeoutMs: number;
+  /** The timeout that the recent responses call for. */
+  #measuredMs = 0;
   /**
    * The time allowed for transferring the largest frame of commands. It applies until all commands
    * up to `#lastLargeSequence` have finished.
@@ -52,15 +54,18 @@ export class ResponseTimeout {
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
     // Only the first response after an idle time shows a round trip. Later ones overlap with it.
-    if (this.#wasIdle) this.#roundTripMs = Math.min(this.#roundTripMs, this.#waitedMs);
+    const isFirst = this.#wasIdle;
+    if (isFirst) this.#roundTripMs = Math.min(this.#roundTripMs, this.#waitedMs);
     this.#wasIdle = false;
     // Several responses may arrive between two ticks. Only the first one ends the wait.
     const wasWaitingAtLastTick = this.#waitedMs !== 0;
     const hasWaitAlreadyEnded = wasWaitingAtLastTick && this.#waitingSinceMs === notWaiting;
     if (!hasWaitAlreadyEnded) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
-      const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);
-      this.#timeoutMs = Math.max(responseTimeoutMsMin, measuredMs);
+      // A later response may have waited for longer than it seems, so it shortens only gradually.
+      const floorMs = isFirst ? 0 : this.#measuredMs - Math.max(1, this.#waitedMs);
+      this.#measuredMs = Math.min(responseTimeoutMsMax, Math.max(2 * this.#waitedMs, floorMs));
+      this.#timeoutMs = Math.max(responseTimeoutMsMin, this.#measuredMs);
     }
     this.#waitingSinceMs = notWaiting;
   }
