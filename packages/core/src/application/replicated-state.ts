@@ -76,12 +76,17 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   get canSave(): boolean {
+    const { isSnapshotRequested, journal } = this.#runner;
+    return this.canBackUp && (!journal.hasUnprovenSlots || isSnapshotRequested);
+  }
+
+  get canBackUp(): boolean {
     const { executedThrough, isSnapshotRequested, isVerifyingReplay, journal } = this.#runner;
     // A later slot may yet show that the replay is wrong, and a snapshot would preserve the error.
     // A requested snapshot is the exception, because every replica must save that very slot.
     const hasReplayed = isVerifyingReplay && executedThrough > 0;
     const isUnverified = hasReplayed && executedThrough < journal.recordedThrough;
-    if ((isUnverified || journal.hasUnprovenSlots) && !isSnapshotRequested) return false;
+    if (isUnverified && !isSnapshotRequested) return false;
     return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
 
@@ -109,7 +114,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   save(purpose: 'snapshot' | 'comparison' = 'snapshot'): ImageStream {
-    requires(() => this.canSave, 'image-1: all parts of an image reflect the same slot (P9)');
+    requires(() => this.canBackUp, 'image-1: all parts of an image reflect the same slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
     // Checksums that a restart has reset would make this image differ from those of the peers.
     const omitsChecksums = purpose === 'comparison' || !this.#runner.hasCommonChecksums;

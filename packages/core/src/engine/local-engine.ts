@@ -192,6 +192,8 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.protocol !== undefined) this.#proposeAndAnnounce(this.protocol);
     if (agreement.isHolding) agreement.onTurnEnd();
     if (!confirmResponder.isIdle) confirmResponder.reply();
+    if (outcomeWriter.isFlushDue && this.protocol !== undefined)
+      this.#step({ kind: 'turn-end', recordsDecisions: true });
     outcomeWriter.onTurnEnd(this.protocol, isTick);
     groupCommit.flush();
     disk.onAppended();

@@ -107,10 +107,19 @@ export class OutcomeWriter {
     this.#deps.application.requestOutcomes?.(slot);
   }
 
+  /**
+   * True if this turn writes outcomes that will count toward a confirmation. The decisions must be
+   * recorded first, or a restart could skip those slots with a peer's snapshot of another history.
+   */
+  get isFlushDue(): boolean {
+    const { application, probation } = this.#deps;
+    if (this.#wantedThrough <= this.#flushedThrough || probation.isActive) return false;
+    return application.outcomesThrough > this.#flushedThrough;
+  }
+
   #flushWanted(): void {
-    const { application, groupCommit, inbox, probation } = this.#deps;
+    const { application, groupCommit, inbox } = this.#deps;
     const through = application.outcomesThrough;
-    if (through <= this.#flushedThrough || probation.isActive) return;
     this.#flushedThrough = through;
     // Even a full log takes these few records, because reads wait for them.
     for (const record of this.#takeRecords()) groupCommit.add([record], []);
@@ -146,7 +155,7 @@ export class OutcomeWriter {
       const isDone = application.progress.executedThrough >= through;
       if (isDone || clock.nowMs() >= untilMs) resolve();
     }
-    if (this.#wantedThrough > this.#flushedThrough && protocol !== undefined) this.#flushWanted();
+    if (this.isFlushDue && protocol !== undefined) this.#flushWanted();
     // A deadline can wait for the next tick, unless it is that of the replay's records.
     if (!hasDecisionRecord && !isTick && this.#pendingSinceMs !== -Infinity) return;
     if (!application.hasOutcomes) this.#pendingSinceMs = undefined;

@@ -76,11 +76,16 @@ export type Input =
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
    * `awaitsDecisions` is true if a local caller is waiting for a slot to execute. If `isClosing`,
-   * the replica is about to close, so it announces and records its decisions without delay. The
-   * engine sends this input only if `view.needsTurnEnd` or `isClosing` is true, or if a replica
-   * that does not lead awaits decisions.
+   * the replica is about to close, so it announces and records its decisions without delay. With
+   * `recordsDecisions`, it only records them. The engine sends this input only if one of those two
+   * or `view.needsTurnEnd` is true, or if a replica that does not lead awaits decisions.
    */
-  | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean; readonly isClosing?: boolean }
+  | {
+      readonly kind: 'turn-end';
+      readonly awaitsDecisions?: boolean;
+      readonly isClosing?: boolean;
+      readonly recordsDecisions?: boolean;
+    }
   /**
    * Start phase 1 now, if this replica may lead. Safety does not depend on when a campaign starts.
    */

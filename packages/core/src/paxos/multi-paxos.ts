@@ -230,8 +230,10 @@ export class MultiPaxos implements Protocol {
     this.#transfer.onConnection(input.peer, input.up, nowMs);
   }
 
-  #onTurnEnd({ awaitsDecisions, isClosing }: Input & { kind: 'turn-end' }, nowMs: number): void {
-    if (isClosing === true) this.#decidedThroughWriter.write(nowMs, this.#out);
+  #onTurnEnd(input: Input & { kind: 'turn-end' }, nowMs: number): void {
+    const { awaitsDecisions, isClosing, recordsDecisions } = input;
+    if (isClosing === true || recordsDecisions === true)
+      this.#decidedThroughWriter.write(nowMs, this.#out);
     if (this.proposer.isLeading)
       this.proposer.announceDecisions(isClosing === true ? 'all' : 'subscribers', this.#out);
     else if (awaitsDecisions === true && this.#leader !== undefined)

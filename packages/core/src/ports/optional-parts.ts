@@ -253,6 +253,8 @@ export interface ReplicatedState {
    * while a state machine that persists its own state has already applied later slots.
    */
   readonly canSave: boolean;
+  /** Like `canSave`, but also true on probation, because no replica loads a backup by itself. */
+  readonly canBackUp: boolean;
   /**
    * Describes, during `SnapshotsService.start`, the state that the state machine keeps on disk:
    * - `empty`: it reflects no slot. The service can save it, to reset the state machine later.
@@ -271,7 +273,7 @@ export interface ReplicatedState {
   readonly isComparable: boolean;
   /**
    * Serializes the state as of this call, unaffected by later execution. Yields chunks of bounded
-   * size, which the caller owns. Requires `canSave`. A caller that stops early must call `return`.
+   * size, which the caller owns. Requires `canBackUp`. To stop early, call `return`.
    *
    * With the purpose `comparison`, all replicas save the same bytes, provided that `isComparable`
    * is true and the state machine saves deterministically.

@@ -13,7 +13,7 @@ test('retries a failed save, and keeps the two newest backups', async () => {
   const open = () => factory.open({ group: 'g', clock } as unknown as OpenContext);
   const openDivergedStore = vi.fn<typeof open>(open).mockRejectedValueOnce(new Error('full'));
   const state = {
-    canSave: true,
+    canBackUp: true,
     executedThrough: 1,
     async *save() {
       yield Uint8Array.of(1);

@@ -63,7 +63,7 @@ export class DivergenceBackup {
   async #save(): Promise<void> {
     const { clock, logger, replica } = this.#context;
     const membership = this.#context.membership();
-    if (!replica.state.canSave || membership === undefined) return;
+    if (!replica.state.canBackUp || membership === undefined) return;
     const slot = replica.state.executedThrough;
     const image = replica.state.save();
     let store: SnapshotStore | undefined;

@@ -2,7 +2,7 @@
  * Schedules in which a member must hold its answers. Each schedule ends with the checks
  * of a seed: the group recovers, and its history has every answer.
  */
-import { describe, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { next, old, runScript } from './scripted-group.ts';
 
 describe('a member that will be outvoted', () => {
@@ -82,6 +82,16 @@ test('a held result survives a power loss of its quorum, and a start on another 
     await s.append(1, 'computed');
     for (const id of [1, 2]) s.group.member(id).losePower();
     await s.start(old, 1, 2);
+  }));
+
+test('a voter replays a slot that it has confirmed before any peer can send it a snapshot', () =>
+  runScript({ runtimes: [old, old, next] }, async (s) => {
+    await s.append(1, 'plain');
+    await s.append(1, 'computed');
+    s.kill(1, 2, 3);
+    await s.start(next, 2);
+    expect(s.group.member(2).failure?.code).toBe('RSL_REPLAY_MISMATCH');
+    await s.start(old, 1, 3);
   }));
 
 test('while runtimes differ, canStop keeps a quorum that executes', () =>

@@ -3,6 +3,7 @@
  * of a seed: the group recovers, and its history has every answer.
  */
 import { describe, expect, test } from 'vitest';
+import { snapshotDirectory } from '../../../src/nodes/data-directory.ts';
 import { next, old, runScript, type ScriptedGroup } from './scripted-group.ts';
 
 describe('a majority that crashes before recording an answer, and changes its runtime', () => {
@@ -57,6 +58,15 @@ describe('a majority that crashes before recording an answer, and changes its ru
       await s.start(old, 2, 3);
     }),
   );
+
+  test('backs up its state when no quorum agrees', () =>
+    runScript({}, async (s) => {
+      await answerAndCrash(s);
+      await s.start(next, 2);
+      await s.wait(4_000);
+      expect(s.group.member(2).host.disk.find(`${snapshotDirectory}/diverged`)).toBeDefined();
+      await s.start(old, 3);
+    }));
 
   test('waits for the member that has answered, if that is cut off for a while', () =>
     runScript({}, async (s) => {
