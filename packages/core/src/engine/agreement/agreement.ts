@@ -118,7 +118,7 @@ export class Agreement implements Component {
 
   onConfirmReply(from: ReplicaId, reply: ConfirmReply): void {
     const { confirmations, inbox, poller } = this.#deps;
-    if (poller.contactWith(from) !== undefined) confirmations.record(from, reply);
+    if (poller.contactWith(from) !== undefined) confirmations.onReply(from, reply);
     inbox.scheduleTurn();
   }
 

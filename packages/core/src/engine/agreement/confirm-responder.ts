@@ -1,6 +1,6 @@
 /**
  * Serves the peers that wait for a slot to be confirmed. It has this replica execute and record the
- * slot without the usual delays, and reports each step of progress up to there.
+ * slot without the usual delays, and then replies once.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -17,10 +17,9 @@ interface ConfirmResponderDeps extends EngineContext {
 interface Request {
   readonly through: Slot;
   readonly untilMs: number;
-  sentThrough: Slot;
 }
 
-/** A peer that still waits repeats its request after each heartbeat interval. */
+/** A peer that still waits repeats its request. */
 const requestHeartbeats = 5;
 
 export class ConfirmResponder implements Component {
@@ -35,13 +34,10 @@ export class ConfirmResponder implements Component {
 
   onRequest(from: ReplicaId, through: Slot): void {
     const { clock, outcomeWriter, quiescence, timings } = this.#deps;
-    const earlier = this.#requests.get(from);
-    // A repeated request gets a reply even without progress, as the last one may have been lost.
-    const isRepeated = earlier !== undefined && through <= earlier.through;
     this.#requests.set(from, {
-      through: Math.max(through, earlier?.through ?? 0),
+      // Keep an earlier slot, or a replica that lags under load would never reply.
+      through: Math.min(through, this.#requests.get(from)?.through ?? through),
       untilMs: clock.nowMs() + requestHeartbeats * timings.heartbeatMs,
-      sentThrough: isRepeated ? -1 : (earlier?.sentThrough ?? Math.min(through - 1, this.#through)),
     });
     this.isIdle = false;
     outcomeWriter.recordThrough(through);
@@ -62,9 +58,8 @@ export class ConfirmResponder implements Component {
     const { checksums } = application.progress;
     const { recordedThrough } = outcomeWriter;
     for (const [to, request] of this.#requests) {
-      if (through > request.sentThrough)
+      if (through >= request.through)
         send(to, { kind: 'confirm-reply', recordedThrough, checksums });
-      request.sentThrough = through;
       if (through >= request.through || nowMs >= request.untilMs) this.#requests.delete(to);
     }
     this.isIdle = this.#requests.size === 0;

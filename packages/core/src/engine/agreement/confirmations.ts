@@ -28,6 +28,8 @@ interface Peer {
   comparedAt: Slot;
   askedThrough: Slot;
   askedAtMs: number;
+  /** A reply has kilobytes, so only one is requested at a time, which spares a slow link. */
+  isReplyAwaited: boolean;
 }
 
 export type PeerComparison = Readonly<Pick<Peer, 'differs' | 'equalThrough'>>;
@@ -57,6 +59,11 @@ export class Confirmations {
     if (checksums.from > known.from) Object.assign(peer, notCompared);
     if (checksums.through >= known.through) peer.checksums = checksums;
     peer.recordedThrough = Math.max(peer.recordedThrough, recordedThrough);
+  }
+
+  onReply(id: ReplicaId, reply: ConfirmReply): void {
+    this.record(id, reply);
+    this.#peerOf(id).isReplyAwaited = false;
   }
 
   /** Compares this replica with what the peer has last reported. */
@@ -95,13 +102,15 @@ export class Confirmations {
   request(id: ReplicaId, slot: Slot): void {
     const { clock, outcomeWriter, poller, self, send, timings } = this.#deps;
     if (id === self) return outcomeWriter.recordThrough(slot);
-    const reply = poller.contactWith(id)?.reply;
+    const { reply, roundTripMs = 0 } = poller.contactWith(id) ?? {};
     if (reply === undefined || this.confirmedBy(id) >= slot) return;
     const [peer, nowMs] = [this.#peerOf(id), clock.nowMs()];
     // An earlier RSL version sends its checksums only with its status.
     if (reply.agreement === undefined)
       return poller.requestIfDue(nowMs, (other) => (other === id ? timings.tickMs : Infinity));
-    if (slot <= peer.askedThrough && nowMs - peer.askedAtMs < timings.heartbeatMs) return;
+    const isNew = slot > peer.askedThrough && !peer.isReplyAwaited;
+    if (!isNew && nowMs - peer.askedAtMs < timings.heartbeatMs + 2 * roundTripMs) return;
+    peer.isReplyAwaited = true;
     peer.askedThrough = Math.max(peer.askedThrough, slot);
     peer.askedAtMs = nowMs;
     send(id, { kind: 'confirm-request', through: slot });
@@ -110,7 +119,7 @@ export class Confirmations {
   #peerOf(id: ReplicaId): Peer {
     let peer = this.#peers.get(id);
     if (peer !== undefined) return peer;
-    const notAsked = { askedThrough: 0, askedAtMs: -Infinity };
+    const notAsked = { askedThrough: 0, askedAtMs: -Infinity, isReplyAwaited: false };
     peer = { checksums: undefined, recordedThrough: 0, ...notCompared, ...notAsked };
     this.#peers.set(id, peer);
     return peer;
