@@ -121,8 +121,8 @@ export const agreementMutants: readonly Mutant[] = [
   {
     name: 'V8: confirms slots on probation',
     file: outcomeWriter,
-    find: 'this.#flushedThrough || probation.isActive) return;',
-    replace: 'this.#flushedThrough) return;',
+    find: 'this.#flushedThrough || probation.isActive) return false;',
+    replace: 'this.#flushedThrough) return false;',
     killer: probationScripts,
   },
   {

@@ -47,8 +47,8 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V5: saves the state of an unverified replay',
     file: 'packages/core/src/application/replicated-state.ts',
-    find: '(isUnverified || journal.hasUnprovenSlots)',
-    replace: 'journal.hasUnprovenSlots',
+    find: 'if (isUnverified && !isSnapshotRequested) return false;',
+    replace: '',
     killer: 'packages/core/test/integration/verified-replay.test.ts',
   },
   {
