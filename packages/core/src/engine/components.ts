@@ -92,6 +92,34 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   c.logSpace,
 ];
 
+/** The components of every turn, in a small object, whose properties V8 reads more cheaply. */
+export const perTurnOf = (c: EngineComponents) => ({
+  admission: c.admission,
+  agreement: c.agreement,
+  all: c.all,
+  backpressure: c.backpressure,
+  batcher: c.batcher,
+  changeGate: c.changeGate,
+  compatibility: c.compatibility,
+  confirmResponder: c.confirmResponder,
+  disk: c.disk,
+  election: c.election,
+  executionQueue: c.executionQueue,
+  groupCommit: c.groupCommit,
+  links: c.links,
+  logSpace: c.logSpace,
+  outbound: c.outbound,
+  outcomeWriter: c.outcomeWriter,
+  peerNotifier: c.peerNotifier,
+  peers: c.peers,
+  quiescence: c.quiescence,
+  rollbackDetector: c.rollbackDetector,
+  ticker: c.ticker,
+  timer: c.timer,
+  tracker: c.tracker,
+  transferCalls: c.transferCalls,
+});
+
 export function createComponents(options: LocalEngineOptions) {
   const context = createContext(options);
   const membership = createMembership(context, options.peers);

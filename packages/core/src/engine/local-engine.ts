@@ -19,7 +19,7 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
 import type { GroupCreator } from './startup/group-creator.ts';
-import { createComponents, type EngineComponents, inHookOrder } from './components.ts';
+import { createComponents, type EngineComponents, inHookOrder, perTurnOf } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { createCalls, handleEngineMessage, nonWakingCalls } from './engine-requests.ts';
 import type { WriteMonitor } from './health/write-monitor.ts';
@@ -36,6 +36,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #clock: Clock;
   readonly #application: Application;
   readonly #components: EngineComponents;
+  readonly #perTurn: ReturnType<typeof perTurnOf>;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
   readonly #calls: EngineCalls;
@@ -50,6 +51,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components = createComponents(options);
     const { all, inbox, lifecycle } = this.#components;
     for (const component of inHookOrder(this.#components)) all.add(component);
+    this.#perTurn = perTurnOf(this.#components);
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
     this.#calls = createCalls(this.#components);
@@ -75,7 +77,7 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- calls from the application
 
   wake(): void {
-    this.#components.quiescence.wake();
+    this.#perTurn.quiescence.wake();
   }
 
   get roundTripMs(): number {
@@ -114,14 +116,14 @@ export class LocalEngine implements Engine, TransportEvents {
   sendToWrapper(input: ServiceInput): void {
     if (this.#lifecycle.isStopped) return;
     if (this.protocol === undefined) this.#components.starter.earlyInputs.push(input);
-    else this.#components.quiescence.wake(input);
+    else this.#perTurn.quiescence.wake(input);
   }
 
   // ---- transport events
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#lifecycle.isStopped) return;
-    const { admission, compatibility, outbound, peers, tracker } = this.#components;
+    const { admission, compatibility, outbound, peers, tracker } = this.#perTurn;
     const { codecs, counters } = this.#options;
     const { envelope } = outbound;
     const { membership } = tracker;
@@ -137,15 +139,15 @@ export class LocalEngine implements Engine, TransportEvents {
     if ('otherGroup' in routed) compatibility.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     const isReplicationTraffic = routed.to === 'wrapper' || routed.message.kind === 'forward';
-    if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
+    if (isReplicationTraffic) this.#perTurn.links.onFrame(from.id, bytes.length);
     if (routed.to === 'wrapper') return this.#components.quiescence.wake(routed.input);
     admission.onMessage(from, routed.message);
-    this.#components.peerNotifier.report();
+    this.#perTurn.peerNotifier.report();
     handleEngineMessage(from, routed.message, this.#components);
   }
 
   #onPaxosMessage(from: ReplicaId, message: Message, bytes: number): void {
-    const { backpressure, election, links, quiescence } = this.#components;
+    const { backpressure, election, links, quiescence } = this.#perTurn;
     const { kind } = message;
     links.onFrame(from, bytes);
     if (!backpressure.tryReserve(kind, bytes))
@@ -176,9 +178,9 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** The steps of a turn are spelled out, and are not hooks, because they run for every slot. */
   #turn(): void {
-    const { disk, election, executionQueue, groupCommit, links, outbound } = this.#components;
-    const { backpressure, outcomeWriter, ticker, timer, transferCalls } = this.#components;
-    const { agreement, confirmResponder } = this.#components;
+    const { disk, election, executionQueue, groupCommit, links, outbound } = this.#perTurn;
+    const { backpressure, outcomeWriter, ticker, timer, transferCalls } = this.#perTurn;
+    const { agreement, confirmResponder } = this.#perTurn;
     executionQueue.onTurnStart();
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
@@ -208,8 +210,8 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
   #proposeAndAnnounce(protocol: Protocol): void {
-    const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#components;
-    const { changeGate, confirmResponder } = this.#components;
+    const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#perTurn;
+    const { changeGate, confirmResponder } = this.#perTurn;
     const { view } = protocol;
     if (!backpressure.pausesProposals && !logSpace.pausesProposals && !changeGate.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
@@ -225,7 +227,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
-    const { logSpace, quiescence } = this.#components;
+    const { logSpace, quiescence } = this.#perTurn;
     quiescence.recordActivity();
     this.#step({ kind: 'propose', value, isLast });
     if (logSpace.onProposed(value.bytes.length)) this.#step({ kind: 'storage', isDiskFull: true });
@@ -235,7 +237,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #advanceQuiescence(): void {
-    const { all, quiescence, rollbackDetector } = this.#components;
+    const { all, quiescence, rollbackDetector } = this.#perTurn;
     const { protocol } = this;
     if (protocol === undefined || !quiescence.isHandshakeDue(protocol)) return;
     const isIdle = this.#isIdle();
@@ -246,13 +248,11 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** True if no API call or input is pending, and no component needs ticks. */
   #isIdle(): boolean {
-    return (
-      this.#application.isIdle && this.#inbox.inputs.length === 0 && this.#components.all.isIdle
-    );
+    return this.#application.isIdle && this.#inbox.inputs.length === 0 && this.#perTurn.all.isIdle;
   }
 
   #tick(): void {
-    const { all, quiescence } = this.#components;
+    const { all, quiescence } = this.#perTurn;
     this.#inbox.isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
@@ -304,7 +304,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #perform(effect: Effect): void {
     const { counters, log, logger, metrics } = this.#options;
-    const { admission, groupCommit, outbound, outcomeWriter } = this.#components;
+    const { admission, groupCommit, outbound, outcomeWriter } = this.#perTurn;
     switch (effect.kind) {
       case 'persist':
         outcomeWriter.onPersist(effect.records);
@@ -313,7 +313,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return outbound.sendPaxosMessage(effect.to, effect.message);
       case 'execute':
         metrics.onDecided(effect.slot);
-        return this.#components.executionQueue.add(effect.slot, effect.value, metrics.nowMs);
+        return this.#perTurn.executionQueue.add(effect.slot, effect.value, metrics.nowMs);
       case 'reject':
         return counters.increment('valuesRejected');
       case 'read-ready':
