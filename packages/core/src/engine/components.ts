@@ -114,6 +114,8 @@ export const perTurnOf = (c: EngineComponents) => ({
   peers: c.peers,
   quiescence: c.quiescence,
   rollbackDetector: c.rollbackDetector,
+  slowExecution: c.slowExecution,
+  suspendDetector: c.suspendDetector,
   ticker: c.ticker,
   timer: c.timer,
   tracker: c.tracker,
