@@ -114,8 +114,6 @@ export const perTurnOf = (c: EngineComponents) => ({
   peers: c.peers,
   quiescence: c.quiescence,
   rollbackDetector: c.rollbackDetector,
-  slowExecution: c.slowExecution,
-  suspendDetector: c.suspendDetector,
   ticker: c.ticker,
   timer: c.timer,
   tracker: c.tracker,
@@ -214,7 +212,22 @@ function createAgreement(
     readonly poller: StatusPoller;
   },
 ) {
-  const outcomeWriter = new OutcomeWriter(deps);
+  const { application, clock, disk, groupCommit, inbox, lifecycle, links, log } = deps;
+  const { persist, probation, timings } = deps;
+  // A literal has one shape, unlike a spread, and the writer reads it in every turn.
+  const outcomeWriter = new OutcomeWriter({
+    application,
+    clock,
+    disk,
+    groupCommit,
+    inbox,
+    lifecycle,
+    links,
+    log,
+    persist,
+    probation,
+    timings,
+  });
   const confirmations = new Confirmations({ ...deps, outcomeWriter });
   const agreement = new Agreement({ ...deps, confirmations });
   return {

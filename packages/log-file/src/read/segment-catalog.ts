@@ -27,7 +27,7 @@ export abstract class SegmentCatalog {
   abstract get firstSlot(): Slot;
 
   get current(): Segment {
-    return this.segments[this.segments.length - 1] as Segment;
+    return this.segments.at(-1) as Segment;
   }
 
   get bytesUsed(): number {
