@@ -267,7 +267,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (;;) {
       const inputs = this.#inbox.inputs;
       if (inputs.length === 0) {
-        this.#components.executionQueue.executeWaiting();
+        this.#perTurn.executionQueue.executeWaiting();
         const through = this.#application.progress.executedThrough;
         if (this.protocol === undefined || through <= this.#inbox.reportedExecutedThrough) return;
         this.#inbox.reportedExecutedThrough = through;
@@ -280,7 +280,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #step(input: Input): void {
-    const { peerNotifier, suspendDetector } = this.#components;
+    const { peerNotifier, suspendDetector } = this.#perTurn;
     const { protocol } = this;
     if (protocol === undefined || this.#lifecycle.isStopped) return;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
@@ -292,7 +292,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
     peerNotifier.flush();
     // Report a pause before any queued tick, which would find that the peers have timed out.
-    const report = this.#components.slowExecution.takeReport();
+    const report = this.#perTurn.slowExecution.takeReport();
     if (report !== undefined) this.#step(report);
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
