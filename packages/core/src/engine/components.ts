@@ -114,8 +114,6 @@ export const perTurnOf = (c: EngineComponents) => ({
   peers: c.peers,
   quiescence: c.quiescence,
   rollbackDetector: c.rollbackDetector,
-  slowExecution: c.slowExecution,
-  suspendDetector: c.suspendDetector,
   ticker: c.ticker,
   timer: c.timer,
   tracker: c.tracker,
@@ -130,19 +128,7 @@ export function createComponents(options: LocalEngineOptions) {
   const { application, clock, identity, timings } = parts;
   const { commands: proposals, progress: execution } = application;
   const batcher = new Batcher({ ...parts, execution, proposals });
-  const executionQueue = new ExecutionQueue({
-    application,
-    clock,
-    counters: parts.counters,
-    executionLimit: parts.executionLimit,
-    groupCommit: parts.groupCommit,
-    inbox: parts.inbox,
-    lifecycle: parts.lifecycle,
-    limits: parts.limits,
-    log: parts.log,
-    metrics: parts.metrics,
-    skipAgreement: parts.skipAgreement,
-  });
+  const executionQueue = new ExecutionQueue(parts);
   const election = new ElectionControl(context);
   return {
     ...parts,
@@ -150,16 +136,7 @@ export function createComponents(options: LocalEngineOptions) {
     executionQueue,
     election,
     starter: new ProtocolStarter(parts, options.createProtocolFactory(protocolServicesOf(parts))),
-    backpressure: new Backpressure({
-      appends: parts.appends,
-      application,
-      batcher,
-      executionQueue,
-      groupCommit: parts.groupCommit,
-      lifecycle: parts.lifecycle,
-      limits: parts.limits,
-      logSpace: parts.logSpace,
-    }),
+    backpressure: new Backpressure({ ...parts, batcher, executionQueue }),
     ticker: new Ticker({ ...context, batcher, statusIntervalMs: timings.statusIntervalMs }),
     transferCalls: new TransferCalls({ ...context, self: identity, election }),
     catchUpServer: new CatchUpServer(context),

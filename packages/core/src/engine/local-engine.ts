@@ -29,6 +29,8 @@ import type { Lifecycle } from './lifecycle.ts';
 import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { describeConnections } from './members/connection-report.ts';
 
+type Propose = (value: Value, isLast: boolean) => ReplicaView;
+
 type WrapperSend = Effect & { kind: 'snapshot-send' | 'change-send' | 'change-send-durable' };
 
 export class LocalEngine implements Engine, TransportEvents {
@@ -37,6 +39,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #application: Application;
   readonly #components: EngineComponents;
   readonly #perTurn: ReturnType<typeof perTurnOf>;
+  #proposer: { readonly protocol: Protocol; readonly propose: Propose } | undefined;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
   readonly #calls: EngineCalls;
@@ -214,7 +217,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { changeGate, confirmResponder } = this.#perTurn;
     const { view } = protocol;
     if (!backpressure.pausesProposals && !logSpace.pausesProposals && !changeGate.pausesProposals)
-      batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
+      batcher.proposeOrForward(view, this.#proposerFor(protocol));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions =
       isClosing || !confirmResponder.isIdle || this.#application.awaitsDecisions;
@@ -224,6 +227,13 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
     this.#drainInputs();
     batcher.sendAcks();
+  }
+
+  /** Reuses one function for each protocol, so that a turn allocates none. */
+  #proposerFor(protocol: Protocol): Propose {
+    if (this.#proposer?.protocol !== protocol)
+      this.#proposer = { protocol, propose: this.#propose.bind(this, protocol) };
+    return this.#proposer.propose;
   }
 
   #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
@@ -267,7 +277,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (;;) {
       const inputs = this.#inbox.inputs;
       if (inputs.length === 0) {
-        this.#perTurn.executionQueue.executeWaiting();
+        this.#components.executionQueue.executeWaiting();
         const through = this.#application.progress.executedThrough;
         if (this.protocol === undefined || through <= this.#inbox.reportedExecutedThrough) return;
         this.#inbox.reportedExecutedThrough = through;
@@ -280,7 +290,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #step(input: Input): void {
-    const { peerNotifier, suspendDetector } = this.#perTurn;
+    const { peerNotifier, suspendDetector } = this.#components;
     const { protocol } = this;
     if (protocol === undefined || this.#lifecycle.isStopped) return;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
@@ -292,7 +302,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
     peerNotifier.flush();
     // Report a pause before any queued tick, which would find that the peers have timed out.
-    const report = this.#perTurn.slowExecution.takeReport();
+    const report = this.#components.slowExecution.takeReport();
     if (report !== undefined) this.#step(report);
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
