@@ -94,13 +94,10 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
 
 /** The components of every turn, in a small object, whose properties V8 reads more cheaply. */
 export const perTurnOf = (c: EngineComponents) => ({
-  admission: c.admission,
   agreement: c.agreement,
-  all: c.all,
   backpressure: c.backpressure,
   batcher: c.batcher,
   changeGate: c.changeGate,
-  compatibility: c.compatibility,
   confirmResponder: c.confirmResponder,
   disk: c.disk,
   election: c.election,
@@ -110,13 +107,11 @@ export const perTurnOf = (c: EngineComponents) => ({
   logSpace: c.logSpace,
   outbound: c.outbound,
   outcomeWriter: c.outcomeWriter,
-  peerNotifier: c.peerNotifier,
-  peers: c.peers,
   quiescence: c.quiescence,
-  rollbackDetector: c.rollbackDetector,
+  slowExecution: c.slowExecution,
+  suspendDetector: c.suspendDetector,
   ticker: c.ticker,
   timer: c.timer,
-  tracker: c.tracker,
   transferCalls: c.transferCalls,
 });
 
@@ -128,7 +123,19 @@ export function createComponents(options: LocalEngineOptions) {
   const { application, clock, identity, timings } = parts;
   const { commands: proposals, progress: execution } = application;
   const batcher = new Batcher({ ...parts, execution, proposals });
-  const executionQueue = new ExecutionQueue(parts);
+  const executionQueue = new ExecutionQueue({
+    application,
+    clock,
+    counters: parts.counters,
+    executionLimit: parts.executionLimit,
+    groupCommit: parts.groupCommit,
+    inbox: parts.inbox,
+    lifecycle: parts.lifecycle,
+    limits: parts.limits,
+    log: parts.log,
+    metrics: parts.metrics,
+    skipAgreement: parts.skipAgreement,
+  });
   const election = new ElectionControl(context);
   return {
     ...parts,
@@ -136,7 +143,16 @@ export function createComponents(options: LocalEngineOptions) {
     executionQueue,
     election,
     starter: new ProtocolStarter(parts, options.createProtocolFactory(protocolServicesOf(parts))),
-    backpressure: new Backpressure({ ...parts, batcher, executionQueue }),
+    backpressure: new Backpressure({
+      appends: parts.appends,
+      application,
+      batcher,
+      executionQueue,
+      groupCommit: parts.groupCommit,
+      lifecycle: parts.lifecycle,
+      limits: parts.limits,
+      logSpace: parts.logSpace,
+    }),
     ticker: new Ticker({ ...context, batcher, statusIntervalMs: timings.statusIntervalMs }),
     transferCalls: new TransferCalls({ ...context, self: identity, election }),
     catchUpServer: new CatchUpServer(context),

@@ -29,8 +29,6 @@ import type { Lifecycle } from './lifecycle.ts';
 import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { describeConnections } from './members/connection-report.ts';
 
-type Propose = (value: Value, isLast: boolean) => ReplicaView;
-
 type WrapperSend = Effect & { kind: 'snapshot-send' | 'change-send' | 'change-send-durable' };
 
 export class LocalEngine implements Engine, TransportEvents {
@@ -39,7 +37,6 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #application: Application;
   readonly #components: EngineComponents;
   readonly #perTurn: ReturnType<typeof perTurnOf>;
-  #proposer: { readonly protocol: Protocol; readonly propose: Propose } | undefined;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
   readonly #calls: EngineCalls;
@@ -80,7 +77,7 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- calls from the application
 
   wake(): void {
-    this.#perTurn.quiescence.wake();
+    this.#components.quiescence.wake();
   }
 
   get roundTripMs(): number {
@@ -119,14 +116,14 @@ export class LocalEngine implements Engine, TransportEvents {
   sendToWrapper(input: ServiceInput): void {
     if (this.#lifecycle.isStopped) return;
     if (this.protocol === undefined) this.#components.starter.earlyInputs.push(input);
-    else this.#perTurn.quiescence.wake(input);
+    else this.#components.quiescence.wake(input);
   }
 
   // ---- transport events
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#lifecycle.isStopped) return;
-    const { admission, compatibility, outbound, peers, tracker } = this.#perTurn;
+    const { admission, compatibility, outbound, peers, tracker } = this.#components;
     const { codecs, counters } = this.#options;
     const { envelope } = outbound;
     const { membership } = tracker;
@@ -142,15 +139,15 @@ export class LocalEngine implements Engine, TransportEvents {
     if ('otherGroup' in routed) compatibility.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     const isReplicationTraffic = routed.to === 'wrapper' || routed.message.kind === 'forward';
-    if (isReplicationTraffic) this.#perTurn.links.onFrame(from.id, bytes.length);
+    if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'wrapper') return this.#components.quiescence.wake(routed.input);
     admission.onMessage(from, routed.message);
-    this.#perTurn.peerNotifier.report();
+    this.#components.peerNotifier.report();
     handleEngineMessage(from, routed.message, this.#components);
   }
 
   #onPaxosMessage(from: ReplicaId, message: Message, bytes: number): void {
-    const { backpressure, election, links, quiescence } = this.#perTurn;
+    const { backpressure, election, links, quiescence } = this.#components;
     const { kind } = message;
     links.onFrame(from, bytes);
     if (!backpressure.tryReserve(kind, bytes))
@@ -217,7 +214,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { changeGate, confirmResponder } = this.#perTurn;
     const { view } = protocol;
     if (!backpressure.pausesProposals && !logSpace.pausesProposals && !changeGate.pausesProposals)
-      batcher.proposeOrForward(view, this.#proposerFor(protocol));
+      batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions =
       isClosing || !confirmResponder.isIdle || this.#application.awaitsDecisions;
@@ -227,13 +224,6 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#step({ kind: 'turn-end', awaitsDecisions, isClosing });
     this.#drainInputs();
     batcher.sendAcks();
-  }
-
-  /** Reuses one function for each protocol, so that a turn allocates none. */
-  #proposerFor(protocol: Protocol): Propose {
-    if (this.#proposer?.protocol !== protocol)
-      this.#proposer = { protocol, propose: this.#propose.bind(this, protocol) };
-    return this.#proposer.propose;
   }
 
   #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
@@ -247,7 +237,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #advanceQuiescence(): void {
-    const { all, quiescence, rollbackDetector } = this.#perTurn;
+    const { all, quiescence, rollbackDetector } = this.#components;
     const { protocol } = this;
     if (protocol === undefined || !quiescence.isHandshakeDue(protocol)) return;
     const isIdle = this.#isIdle();
@@ -258,11 +248,13 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** True if no API call or input is pending, and no component needs ticks. */
   #isIdle(): boolean {
-    return this.#application.isIdle && this.#inbox.inputs.length === 0 && this.#perTurn.all.isIdle;
+    return (
+      this.#application.isIdle && this.#inbox.inputs.length === 0 && this.#components.all.isIdle
+    );
   }
 
   #tick(): void {
-    const { all, quiescence } = this.#perTurn;
+    const { all, quiescence } = this.#components;
     this.#inbox.isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
@@ -314,7 +306,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #perform(effect: Effect): void {
     const { counters, log, logger, metrics } = this.#options;
-    const { admission, groupCommit, outbound, outcomeWriter } = this.#perTurn;
+    const { admission, groupCommit, outbound, outcomeWriter } = this.#components;
     switch (effect.kind) {
       case 'persist':
         outcomeWriter.onPersist(effect.records);
@@ -323,7 +315,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return outbound.sendPaxosMessage(effect.to, effect.message);
       case 'execute':
         metrics.onDecided(effect.slot);
-        return this.#perTurn.executionQueue.add(effect.slot, effect.value, metrics.nowMs);
+        return this.#components.executionQueue.add(effect.slot, effect.value, metrics.nowMs);
       case 'reject':
         return counters.increment('valuesRejected');
       case 'read-ready':

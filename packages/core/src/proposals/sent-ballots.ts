@@ -16,7 +16,7 @@ export class SentBallots {
   }
 
   add(ballot: Ballot, from: number, to: number): void {
-    const last = this.#ranges.length === 0 ? undefined : this.#ranges[this.#ranges.length - 1];
+    const last = this.#ranges.at(-1);
     if (last?.to === from && sameBallot(last.ballot, ballot)) last.to = to;
     else this.#ranges.push({ ballot, from, to });
   }
