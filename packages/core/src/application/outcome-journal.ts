@@ -217,7 +217,7 @@ export class OutcomeJournal {
   }
 
   #record(slot: Slot, checksum: number, runtime: string): void {
-    let run = this.#pending.length === 0 ? undefined : this.#pending[this.#pending.length - 1];
+    let run = this.#pending.at(-1);
     const isOpen = run?.last === slot - 1;
     if (run?.jsRuntime !== runtime || !isOpen || run.checksums.length >= slotsPerRecordMax) {
       this.#pending.push((run = { last: slot, checksums: [], jsRuntime: runtime }));

@@ -92,29 +92,6 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   c.logSpace,
 ];
 
-/** The components of every turn, in a small object, whose properties V8 reads more cheaply. */
-export const perTurnOf = (c: EngineComponents) => ({
-  agreement: c.agreement,
-  backpressure: c.backpressure,
-  batcher: c.batcher,
-  changeGate: c.changeGate,
-  confirmResponder: c.confirmResponder,
-  disk: c.disk,
-  election: c.election,
-  executionQueue: c.executionQueue,
-  groupCommit: c.groupCommit,
-  links: c.links,
-  logSpace: c.logSpace,
-  outbound: c.outbound,
-  outcomeWriter: c.outcomeWriter,
-  quiescence: c.quiescence,
-  slowExecution: c.slowExecution,
-  suspendDetector: c.suspendDetector,
-  ticker: c.ticker,
-  timer: c.timer,
-  transferCalls: c.transferCalls,
-});
-
 export function createComponents(options: LocalEngineOptions) {
   const context = createContext(options);
   const membership = createMembership(context, options.peers);
@@ -123,19 +100,7 @@ export function createComponents(options: LocalEngineOptions) {
   const { application, clock, identity, timings } = parts;
   const { commands: proposals, progress: execution } = application;
   const batcher = new Batcher({ ...parts, execution, proposals });
-  const executionQueue = new ExecutionQueue({
-    application,
-    clock,
-    counters: parts.counters,
-    executionLimit: parts.executionLimit,
-    groupCommit: parts.groupCommit,
-    inbox: parts.inbox,
-    lifecycle: parts.lifecycle,
-    limits: parts.limits,
-    log: parts.log,
-    metrics: parts.metrics,
-    skipAgreement: parts.skipAgreement,
-  });
+  const executionQueue = new ExecutionQueue(parts);
   const election = new ElectionControl(context);
   return {
     ...parts,
@@ -143,16 +108,7 @@ export function createComponents(options: LocalEngineOptions) {
     executionQueue,
     election,
     starter: new ProtocolStarter(parts, options.createProtocolFactory(protocolServicesOf(parts))),
-    backpressure: new Backpressure({
-      appends: parts.appends,
-      application,
-      batcher,
-      executionQueue,
-      groupCommit: parts.groupCommit,
-      lifecycle: parts.lifecycle,
-      limits: parts.limits,
-      logSpace: parts.logSpace,
-    }),
+    backpressure: new Backpressure({ ...parts, batcher, executionQueue }),
     ticker: new Ticker({ ...context, batcher, statusIntervalMs: timings.statusIntervalMs }),
     transferCalls: new TransferCalls({ ...context, self: identity, election }),
     catchUpServer: new CatchUpServer(context),
@@ -228,22 +184,7 @@ function createAgreement(
     readonly poller: StatusPoller;
   },
 ) {
-  const { application, clock, disk, groupCommit, inbox, lifecycle, links, log } = deps;
-  const { persist, probation, timings } = deps;
-  // A literal has one shape, unlike a spread, and the writer reads it in every turn.
-  const outcomeWriter = new OutcomeWriter({
-    application,
-    clock,
-    disk,
-    groupCommit,
-    inbox,
-    lifecycle,
-    links,
-    log,
-    persist,
-    probation,
-    timings,
-  });
+  const outcomeWriter = new OutcomeWriter(deps);
   const confirmations = new Confirmations({ ...deps, outcomeWriter });
   const agreement = new Agreement({ ...deps, confirmations });
   return {

@@ -125,7 +125,7 @@ export class GroupCommit {
   }
 
   #findOrAddWrite(bytes: number): Write {
-    const last = this.#waiting.length === 0 ? undefined : this.#waiting[this.#waiting.length - 1];
+    const last = this.#waiting.at(-1);
     if (last !== undefined) {
       const isFull = bytes > 0 && last.bytes > 0 && last.bytes + bytes > this.#appendBytesMax;
       if (!isFull) return last;

@@ -19,7 +19,7 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
 import type { GroupCreator } from './startup/group-creator.ts';
-import { createComponents, type EngineComponents, inHookOrder, perTurnOf } from './components.ts';
+import { createComponents, type EngineComponents, inHookOrder } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { createCalls, handleEngineMessage, nonWakingCalls } from './engine-requests.ts';
 import type { WriteMonitor } from './health/write-monitor.ts';
@@ -36,7 +36,6 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #clock: Clock;
   readonly #application: Application;
   readonly #components: EngineComponents;
-  readonly #perTurn: ReturnType<typeof perTurnOf>;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
   readonly #calls: EngineCalls;
@@ -51,7 +50,6 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components = createComponents(options);
     const { all, inbox, lifecycle } = this.#components;
     for (const component of inHookOrder(this.#components)) all.add(component);
-    this.#perTurn = perTurnOf(this.#components);
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
     this.#calls = createCalls(this.#components);
@@ -178,9 +176,9 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** The steps of a turn are spelled out, and are not hooks, because they run for every slot. */
   #turn(): void {
-    const { disk, election, executionQueue, groupCommit, links, outbound } = this.#perTurn;
-    const { backpressure, outcomeWriter, ticker, timer, transferCalls } = this.#perTurn;
-    const { agreement, confirmResponder } = this.#perTurn;
+    const { disk, election, executionQueue, groupCommit, links, outbound } = this.#components;
+    const { backpressure, outcomeWriter, ticker, timer, transferCalls } = this.#components;
+    const { agreement, confirmResponder } = this.#components;
     executionQueue.onTurnStart();
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
@@ -210,8 +208,8 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Proposes or forwards new commands, and sends the messages that wait for the end of a turn. */
   #proposeAndAnnounce(protocol: Protocol): void {
-    const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#perTurn;
-    const { changeGate, confirmResponder } = this.#perTurn;
+    const { backpressure, batcher, executionQueue, logSpace, outcomeWriter } = this.#components;
+    const { changeGate, confirmResponder } = this.#components;
     const { view } = protocol;
     if (!backpressure.pausesProposals && !logSpace.pausesProposals && !changeGate.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
@@ -227,7 +225,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #propose(protocol: Protocol, value: Value, isLast: boolean): ReplicaView {
-    const { logSpace, quiescence } = this.#perTurn;
+    const { logSpace, quiescence } = this.#components;
     quiescence.recordActivity();
     this.#step({ kind: 'propose', value, isLast });
     if (logSpace.onProposed(value.bytes.length)) this.#step({ kind: 'storage', isDiskFull: true });

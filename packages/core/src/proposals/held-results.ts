@@ -37,7 +37,7 @@ export class HeldResults implements ResultSink {
 
   /** The last slot with a held result, or 0. */
   get lastSlot(): Slot {
-    return this.#held.length === 0 ? 0 : (this.#held.at(-1) as Held).slot;
+    return this.#held.at(-1)?.slot ?? 0;
   }
 
   resolve(sequence: number, bytes: Uint8Array): void {
