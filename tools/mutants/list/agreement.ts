@@ -142,7 +142,7 @@ export const agreementMutants: readonly Mutant[] = [
   {
     name: 'V8: counts a member on probation toward a verdict',
     file: agreement,
-    find: "return agreement?.standing === 'probation' && this.mixedThrough > 0;",
+    find: "return agreement?.answerMode === 'probation' && this.mixedThrough > 0;",
     replace: 'return false;',
     killer: probationScripts,
   },

@@ -427,7 +427,7 @@ export class StateMachineRunner {
     else this.checksums.restart(slot, this.#checksumsAfter(slot, value, hash));
   }
 
-  /** The sums of a state on disk begin anew with its switch, as a member may lack the old ones. */
+  /** The sums of a state on disk restart at its switch, because a member may lack the old ones. */
   #checksumsAfter(slot: Slot, { checksum }: Value, hash: number): Checksums | undefined {
     if (slot !== this.#hashesStoreFrom) return this.checksums.preview(checksum, hash);
     return { values: checksum >>> 0, outcomes: hash >>> 0 };

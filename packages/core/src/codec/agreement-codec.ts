@@ -6,20 +6,20 @@ import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
 
-/** The wire code of a standing is its index. */
-const standings = ['answering', 'holding', 'probation', 'disputed'] as const;
+/** The wire code of an answer mode is its index. */
+const answerModes = ['answering', 'holding', 'probation', 'disputed'] as const;
 /**
  * - `answering`: the replica answers at once, and is in contact with a quorum of its own runtime.
  * - `probation`: its runtime may have changed, and it has yet to compare itself with the voters.
  * - `disputed`: its checksums differ from a member's, and no quorum agrees with either side.
  * - `holding`: any other case.
  */
-export type Standing = (typeof standings)[number];
+export type AnswerMode = (typeof answerModes)[number];
 
 export interface AgreementStatus {
   /** See `describeRuntime`. */
   readonly runtime: string;
-  readonly standing: Standing;
+  readonly answerMode: AnswerMode;
   /** The last slot that the sender has executed, or has passed to its state machine's thread. */
   readonly startedThrough: Slot;
   /** The last slot that members may have executed on different runtimes, or 0. */
@@ -41,14 +41,14 @@ export interface ConfirmReply {
 
 export function writeAgreementStatus(status: AgreementStatus, out: ByteWriter): void {
   out.shortText(status.runtime);
-  out.u8(standings.indexOf(status.standing));
+  out.u8(answerModes.indexOf(status.answerMode));
   out.u64(status.startedThrough);
   out.u64(status.mixedThrough);
 }
 
 export const readAgreementStatus = (reader: ByteReader): AgreementStatus => ({
   runtime: reader.shortText(),
-  standing: standings[reader.u8()] ?? 'holding',
+  answerMode: answerModes[reader.u8()] ?? 'holding',
   startedThrough: reader.u64(),
   mixedThrough: reader.u64(),
 });

@@ -219,7 +219,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     checksums: fc.option(checksumHistory, { nil: undefined }),
     agreement: fc.record({
       runtime: fc.string({ maxLength: 255 }),
-      standing: fc.constantFrom('answering', 'holding', 'probation', 'disputed'),
+      answerMode: fc.constantFrom('answering', 'holding', 'probation', 'disputed'),
       startedThrough: u64,
       mixedThrough: u64,
     }),

@@ -1,6 +1,6 @@
 /**
  * Keeps a schedule out of the one case in which a group may lose an answer to a change of runtime:
- * a quorum changes runtime before recording a slot, while whoever answered from that slot is
+ * a quorum changes runtime before recording a slot, while the member that answered it is
  * absent, has crashed too, or has not noticed the restarts.
  */
 import type { Slot } from '@rsl/core';

@@ -9,7 +9,7 @@ import type { RuntimeMember } from './runtime-member.ts';
 
 const pollMs = 100;
 /** How long a difference must stay, with all members running, before the operator acts on it. */
-const patienceMs = 2_000;
+const stallMsMax = 2_000;
 
 export class RuntimeOperator {
   readonly #group: RuntimeGroup;
@@ -81,7 +81,7 @@ export class RuntimeOperator {
         const text = ['the group did not recover', ...timeline.describeNodes(), ...lines];
         throw new CheckFailedError('liveness', text.join('\n  '));
       }
-      if (world.nowMs - actedAtMs >= patienceMs) {
+      if (world.nowMs - actedAtMs >= stallMsMax) {
         if (hasGoneBack && hasIrreconcilableRecords(group.voters)) return checkBackups(group);
         if (await this.#tryGoBack(errors)) [actedAtMs, hasGoneBack] = [world.nowMs, true];
       }

@@ -60,13 +60,14 @@ export class Agreement implements Component {
 
   get status(): AgreementStatus {
     const { divergence, installed, probation } = this.#deps;
-    let standing: AgreementStatus['standing'] = 'holding';
-    if (divergence.hasUnresolvedDifference) standing = 'disputed';
-    if (probation.isActive) standing = 'probation';
-    if (standing === 'holding' && !this.isHolding && this.#hasQuorumContact) standing = 'answering';
+    let answerMode: AgreementStatus['answerMode'] = 'holding';
+    if (divergence.hasUnresolvedDifference) answerMode = 'disputed';
+    if (probation.isActive) answerMode = 'probation';
+    if (answerMode === 'holding' && !this.isHolding && this.#hasQuorumContact)
+      answerMode = 'answering';
     const { mixedThrough } = this;
     const startedThrough = this.#startedThrough;
-    return { runtime: installed.runtime, standing, startedThrough, mixedThrough };
+    return { runtime: installed.runtime, answerMode, startedThrough, mixedThrough };
   }
 
   get #startedThrough(): Slot {
@@ -76,7 +77,7 @@ export class Agreement implements Component {
 
   /** True if the checksums in `reply` must not count toward a verdict on a divergence. */
   distrusts({ agreement }: StatusReply): boolean {
-    return agreement?.standing === 'probation' && this.mixedThrough > 0;
+    return agreement?.answerMode === 'probation' && this.mixedThrough > 0;
   }
 
   /** True if replica `id` is a member with the log that the group lists for it. */
@@ -148,7 +149,7 @@ export class Agreement implements Component {
     const { installed, poller } = this.#deps;
     const reply = poller.contactWith(id)?.reply;
     if (reply === undefined || !isSameRuntime(runtimeOf(reply), installed.runtime)) return false;
-    return reply.agreement === undefined || reply.agreement.standing === 'answering';
+    return reply.agreement === undefined || reply.agreement.answerMode === 'answering';
   }
 
   /**

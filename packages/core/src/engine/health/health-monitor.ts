@@ -349,8 +349,8 @@ export class HealthMonitor implements Component {
     const facts = { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
     return Object.assign(facts, {
       condition: evidence,
-      standing: (id === self ? agreement.status : poller.contactWith(id)?.reply.agreement)
-        ?.standing,
+      answerMode: (id === self ? agreement.status : poller.contactWith(id)?.reply.agreement)
+        ?.answerMode,
       isExecutionBehind: this.#isExecutionBehind(id),
     });
   }

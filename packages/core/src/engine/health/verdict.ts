@@ -1,6 +1,6 @@
 /** Judges the health of a group from the evidence that its members report. Pure. */
 import type { GroupHealth, MemberHealth } from '../../api/health.ts';
-import type { Standing } from '../../codec/agreement-codec.ts';
+import type { AnswerMode } from '../../codec/agreement-codec.ts';
 import type { Condition } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 
@@ -23,7 +23,7 @@ export interface MemberFacts {
   readonly missingRelease?: string | undefined;
   /** True if it has yet to execute slots that were decided `executionLagMsMax` ago. */
   readonly isExecutionBehind?: boolean;
-  readonly standing?: Standing | undefined;
+  readonly answerMode?: AnswerMode | undefined;
   /** The members to which it has delivered a full-size packet. */
   readonly reaches: readonly ReplicaId[];
   readonly withholdsVotesFrom: readonly ReplicaId[];
@@ -82,11 +82,12 @@ function impairmentOf(member: MemberFacts): string | undefined {
 function unsettledProblemOf({
   isVoter,
   missingRelease,
-  standing,
+  answerMode,
 }: MemberFacts): string | undefined {
   if (!isVoter || missingRelease) return undefined;
-  if (standing === 'disputed') return 'has other results than a member, and no quorum has decided';
-  if (standing !== 'probation') return undefined;
+  if (answerMode === 'disputed')
+    return 'has other results than a member, and no quorum has decided';
+  if (answerMode !== 'probation') return undefined;
   return 'may have changed its runtime, and has yet to compare its results with the voters';
 }
 

@@ -227,7 +227,7 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
 test('a status with fields that a later version has appended is readable', () => {
   const agreement = {
     runtime: 'a',
-    standing: 'holding',
+    answerMode: 'holding',
     startedThrough: 2,
     mixedThrough: 1,
   } as const;
