@@ -110,14 +110,15 @@ export class BatchReader {
     this.bytes = bytes;
     this.count = count;
     this.#ensureCapacity(count);
-    this.subBatches = [];
+    // The first `push` to an empty array would allocate room for 17 elements.
+    this.subBatches = new Array<SubBatchHeader>(subBatchCount);
     let offset = batchHeaderBytes;
     let i = 0;
     for (let s = 0; s < subBatchCount; s += 1) {
       const header = checkSubBatch(bytes, offset);
       if (i + header.count > count) throw frameError('batch command count is too low');
       this.#indexCommands(offset, header, i);
-      this.subBatches.push(header);
+      this.subBatches[s] = header;
       i += header.count;
       offset += header.bytes;
     }

@@ -22,7 +22,7 @@ import type { Metrics } from '../metrics/metrics.ts';
 
 /** The records of one append, and the messages and callbacks that wait for them to be durable. */
 interface Write {
-  readonly records: LogRecord[];
+  records: LogRecord[];
   readonly sends: Send<DurableMessage>[];
   readonly callbacks: (() => void)[];
   /** The size of the values, plus `recordOverheadBytes` for each record. */
@@ -92,7 +92,9 @@ export class GroupCommit {
     let bytes = 0;
     for (const record of records) bytes += valueBytesOf(record) + recordOverheadBytes;
     const write = this.#findOrAddWrite(bytes);
-    for (const record of records) write.records.push(record);
+    // Most writes have one record, and a `push` to an empty array allocates room for 17.
+    if (write.records.length === 0) write.records = records.slice();
+    else for (const record of records) write.records.push(record);
     write.bytes += bytes;
     this.pendingBytes += bytes;
     for (const send of sends) queueSend(write.sends, send);
