@@ -1,7 +1,8 @@
 /**
  * Handles a difference that no restart can settle, because no quorum of voters can have the same
- * records any more. It takes three dialects at once, or two and a lost disk. The guide then has the
- * operator restore one member's backup, so some backup must have every answer.
+ * records any more. It takes three dialects at once, or two and a voter that has lost its disk or
+ * been outvoted. The guide then has the operator restore one member's backup, so some backup must
+ * have every answer.
  */
 import { checkLoadable } from '@rsl/node/internal';
 import { check } from '../checkers/check.ts';
@@ -13,7 +14,7 @@ import type { RuntimeMember } from './runtime-member.ts';
 /** True if voters have recorded a slot in several dialects, and no quorum of them in the same. */
 export function hasIrreconcilableRecords(voters: readonly RuntimeMember[]): boolean {
   const slots = voters.flatMap(({ recorded }) => [...recorded.dialects.keys()]);
-  const listed = voters.filter((voter) => !voter.needsRenewal);
+  const listed = voters.filter((voter) => !voter.needsRenewal && !voter.hasLostState);
   return slots.some((slot) => {
     const dialects = listed.flatMap(({ recorded }) => recorded.dialects.get(slot) ?? []);
     const hasQuorum = (dialect: number): boolean =>

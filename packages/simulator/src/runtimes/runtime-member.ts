@@ -22,6 +22,7 @@ export interface RuntimeMemberOptions {
 export class RuntimeMember {
   readonly #options: RuntimeMemberOptions;
   readonly #data: DataDirectory;
+  #hasStartedWithoutState = false;
   readonly id: ReplicaId;
   readonly host: Host;
   readonly address: string;
@@ -57,12 +58,19 @@ export class RuntimeMember {
     );
   }
 
+  /** True while the member has no state, and its truncated log cannot rebuild one. */
+  get hasLostState(): boolean {
+    const status = this.running?.enter(() => this.node?.status());
+    return this.#hasStartedWithoutState && status?.executedThrough === 0;
+  }
+
   start(runtime: Runtime = this.runtime): void {
     const { log, mode, onStarted } = this.#options;
     log(`starts on ${runtime.name}`);
     this.runtime = runtime;
     this.host.runtimeName = runtime.name;
     this.failure = undefined;
+    this.#hasStartedWithoutState = false;
     this.startedAtMs = this.host.world.nowMs;
     this.dependentSlots = new Set();
     const running = (this.running = this.host.spawn());
@@ -144,7 +152,9 @@ export class RuntimeMember {
 
   #createLogger(running: HostProcess): Logger {
     const write = (_: unknown, message: string): void => {
-      if (!running.isKilled) this.#options.log(`logs: ${message}`);
+      if (running.isKilled) return;
+      this.#hasStartedWithoutState ||= message.startsWith('local state is lost');
+      this.#options.log(`logs: ${message}`);
     };
     return { ...silentLogger, info: write, warn: write, error: write };
   }
