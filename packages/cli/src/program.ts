@@ -1,4 +1,5 @@
 /** Assembles the subcommands of `rsl`, and runs a program that has them. */
+import { jsRuntime } from '@rsl/core/protocol';
 import type { Command } from 'commander';
 import { addOfflineCommands } from './backup/offline-commands.ts';
 import type { BuiltInMachine } from './backup/replay.ts';
@@ -74,6 +75,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
 /** Runs the process's command line. After a failure, passes one line to `print` and exits. */
 export async function runProgram(program: Command, print = printToStderr): Promise<void> {
   try {
+    jsRuntime.checkVersion();
     await program.parseAsync();
   } catch (error) {
     const exitCode = exitCodeOf(error);

@@ -29,6 +29,10 @@ test.each(manifests)('$name has the other packages as peers, with caret ranges',
   expect(peers).toEqual(expect.arrayContaining(peersOfPeers));
 });
 
+test.each(manifests)('$name admits only the versions of Node that start', (manifest) => {
+  expect(manifest).toHaveProperty('engines', { node: '^20.19 || >=22.12' });
+});
+
 test('the stores and transports import nothing that a third party lacks', () => {
   const adapters =
     /^packages\/((log-\w+|transport-\w+|storage|peering|addon)\/src|snapshot\/src\/store)\//;

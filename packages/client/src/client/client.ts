@@ -17,7 +17,13 @@ import {
   type MulticallTarget,
   systemRandom,
 } from '@rsl/core/internal';
-import { checkRealTimers, checkOptionNames, resolveLogger, systemClock } from '@rsl/core/protocol';
+import {
+  checkRealTimers,
+  checkOptionNames,
+  jsRuntime,
+  resolveLogger,
+  systemClock,
+} from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { Watchers } from '@rsl/machine/internal';
 import { confirmIntervalMs, parseJsonObject } from '../protocol/client-messages.ts';
@@ -123,6 +129,7 @@ export class RunningClient<C, R> implements Client<C, R> {
       throw new InvalidOptionError('clock', 'expected a Clock');
     if (typeof random?.nextInt !== 'function')
       throw new InvalidOptionError('random', 'expected a Random');
+    jsRuntime.checkVersion();
     checkRealTimers();
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;

@@ -19,6 +19,7 @@ import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
+import { jsRuntime } from '../system/js-runtime.ts';
 import { checkRealTimers } from '../system/real-timers.ts';
 import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
@@ -92,6 +93,7 @@ async function startReplicaOn<C, R>(
   openHost: (settings: EngineSettings, context: OpenContext) => Promise<EngineHost>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
+  jsRuntime.checkVersion();
   checkRealTimers();
   const { limits } = resolved;
   const { group, lease, peers = [], self, stateMachine } = options;

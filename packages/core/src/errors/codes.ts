@@ -430,11 +430,10 @@ const descriptions = {
   RSL_UNSUPPORTED_ENVIRONMENT: {
     outcome: 'none',
     meaning:
-      "Node's permission model forbids something that the library needs, esbuild cannot run, a " +
-      'bundler has separated the library from the files that its worker threads load, or fake ' +
-      'timers have replaced a function that it cannot do without.',
-    action:
-      'Change the flag or the setting that the message names; see docs/reference/runtimes.md.',
+      'The version of Node is not supported, its permission model forbids something that the ' +
+      'library needs, esbuild cannot run, a bundler has separated the library from the files ' +
+      'that its worker threads load, or fake timers have replaced a function that it needs.',
+    action: 'Change what the message names; see docs/reference/runtimes.md.',
   },
   RSL_DUPLICATE_CORE: {
     outcome: 'none',

@@ -1,4 +1,4 @@
-/** Tests how the JavaScript runtime is named, and the refusal of Node's permission model. */
+/** Tests how the JavaScript runtime is named, and which versions and flags are refused. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { jsRuntime } from './js-runtime.ts';
@@ -13,6 +13,26 @@ test.each([
   const versions = { node: '20.20.2', v8: '11.3.244.8-node.38', ...other };
   vi.stubGlobal('process', { ...process, versions, platform: 'darwin', arch: 'arm64' });
   expect(jsRuntime.describe()).toContain(`${expected} with time zone `);
+});
+
+const checkVersion = (versions: object) => () => {
+  vi.stubGlobal('process', { ...process, versions });
+  jsRuntime.checkVersion();
+};
+
+test.each(['18.20.4', '20.18.3', '21.7.3', '22.7.0', '22.11.0'])('refuses Node %s', (node) => {
+  expect(checkVersion({ node })).toThrow(`Node ${node} is not supported; use Node 22.12`);
+});
+
+test.each([
+  { node: '20.19.0' },
+  { node: '22.12.0' },
+  { node: '23.0.0' },
+  { node: '27.0.0-nightly2027' },
+  { node: '22.6.0', bun: '1.5.0' },
+  { node: '22.6.0', deno: '2.9.6' },
+])('accepts %o', (versions) => {
+  expect(checkVersion(versions)).not.toThrow();
 });
 
 test('files cannot be synced under the permission model, even if all is allowed', () => {

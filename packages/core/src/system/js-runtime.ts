@@ -1,5 +1,6 @@
 /** What the library must know about the JavaScript runtime: Node, Bun or Deno. */
 import { permissionError } from '../errors/environment.ts';
+import { RslError } from '../errors/errors.ts';
 import { workerEntryOf } from './worker-entry.ts';
 
 /**
@@ -24,6 +25,22 @@ export const jsRuntime = {
   listLibraries(): string[] {
     const { icu = 'none', tz = 'unknown' } = process.versions;
     return [`ICU ${icu}`, `time-zone data ${tz}`];
+  },
+
+  /**
+   * Throws RSL_UNSUPPORTED_ENVIRONMENT for a version of Node that `engines` excludes. Node 22.7
+   * corrupts accented text, 22.8 ignores `allowPartialTrustChain`, and before 22.12 `require`
+   * cannot load an ES module, such as a package that a machine imports.
+   */
+  checkVersion(): void {
+    const { bun, deno, node } = process.versions;
+    if (bun !== undefined || deno !== undefined) return;
+    const [major = 0, minor = 0] = node.split('.', 2).map(Number);
+    if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+    throw new RslError(
+      'RSL_UNSUPPORTED_ENVIRONMENT',
+      `Node ${node} is not supported; use Node 22.12 or later, or Node 20 from 20.19 on`,
+    );
   },
 
   /**

@@ -7,6 +7,7 @@ import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
   checkRealTimers,
   createOpenContext,
+  jsRuntime,
   type ProcessContext,
   resolveLogger,
   systemClock,
@@ -43,6 +44,7 @@ export async function openHost(
 ): Promise<RslHost> {
   const { clock, random, startReplica } = environment;
   const settings = resolveHostOptions(options);
+  jsRuntime.checkVersion();
   checkRealTimers();
   checkNoDuplicateCore({ ...options });
   const { dataDir, id, limits = {} } = settings;

@@ -4,7 +4,7 @@ import { type Clock, type Logger, RslError, type SharedTransport, startReplica }
 import type { Invocation } from '@rsl/machine';
 import { combineTlsControls, defaultGroup, resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
-import { checkRealTimers, resolveLogger } from '@rsl/core/protocol';
+import { checkRealTimers, jsRuntime, resolveLogger } from '@rsl/core/protocol';
 import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
 import { createAdministration } from '../administration/administration.ts';
 import type { LocalNodeOptions, NodeMachine, NodeOptions, RslNode } from '../api.ts';
@@ -65,6 +65,7 @@ export function startNode<M extends NodeMachine>(
   options: NodeOptions<M> | LocalNodeOptions<M>,
 ): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions | LocalNodeOptions): Promise<unknown> {
+  jsRuntime.checkVersion();
   checkRealTimers();
   return assembleNode(completeOptions(options));
 }

@@ -62,6 +62,7 @@ async function targetOf({
 }: NewNode): Promise<offline.RestoreTarget> {
   if (typeof dataDir !== 'string' || dataDir === '')
     throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
+  jsRuntime.checkVersion();
   jsRuntime.checkCanSyncFiles();
   // Writing the snapshot checks the content of `snapshots`.
   const existingFile = await offline.findExistingFile(dataDir, (name) => name === 'snapshots');
