@@ -1,6 +1,7 @@
 /** Tests the lock on each system, and that taking it has no effect on the rest of the process. */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
+import net from 'node:net';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -61,3 +62,31 @@ test('on macOS, a locked file counts even if the socket refuses connections', as
   });
   await expect(lockDirectory(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
 });
+
+/** Listens like a contender that has linked its socket as `name`. */
+async function listenAs(directory: string, name: string) {
+  const server = net.createServer((socket) => socket.end('1'));
+  await new Promise<void>((resolve) => server.listen(join(directory, 'other'), resolve));
+  onTestFinished(() => void server.close());
+  return { server, link: () => fs.linkSync(join(directory, 'other'), join(directory, name)) };
+}
+
+test.skipIf(process.platform !== 'linux')(
+  'yields to a contender that links first, and leaves nothing once that one has died',
+  async () => {
+    const directory = fs.mkdtempSync(join(tmpdir(), 'rsl-lock-'));
+    onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+    const other = await listenAs(directory, 'lock.1');
+    const { linkSync } = fs;
+    vi.spyOn(fs, 'linkSync').mockImplementationOnce((from, to) => {
+      other.link();
+      linkSync(from, to);
+    });
+    await expect(lockDirectory(directory)).rejects.toThrow('is used by process 1;');
+    expect(fs.readdirSync(directory).sort()).toEqual(['lock.1', 'other']);
+
+    await new Promise((resolve) => other.server.close(resolve));
+    await (await lockDirectory(directory)).release();
+    expect(fs.readdirSync(directory)).toEqual([]);
+  },
+);

@@ -3,13 +3,14 @@
  * the lock is a listening unix socket. The kernel refuses connections to it as soon as the holder
  * exits, even after kill -9, but still accepts them while the holder is stopped or busy.
  *
- *   1. Listen on a socket with a random name in the directory.
- *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If the
- *      connection is refused, the holder is gone forever, because socket files are never reused.
- *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
- *      several contenders wins; the others return to step 2.
- *   4. List the directory again, and return to step 2 if there is a higher number. A new holder
- *      deletes all lower numbers, so we might have linked `lock.5` while `lock.6` is held.
+ *   1. Listen on a socket with a temporary name in the directory.
+ *   2. Connect to every `lock.<n>`. If one accepts, the directory is locked.
+ *   3. Hard-link our socket to `lock.<n>`, with a random n, so that no name is used twice.
+ *   4. Connect to every other `lock.<n>` again. If one accepts, delete our link and return to step
+ *      2. Of two contenders, the one that linked later finds the other, so they cannot both pass.
+ *   5. Delete the sockets that refused, because their holders are gone forever.
+ *
+ * A holder deletes its link when it releases the lock, which leaves only plain files.
  *
  * If connecting fails with an unexpected error, the directory counts as locked. The lock works
  * across containers, but not across machines that share a directory.
@@ -31,9 +32,12 @@ import {
   removeFileSync,
   withSocketAddress,
 } from '@rsl/platform';
+import { isOutOfSpace } from './out-of-space.ts';
 
 const lockFileName = 'lock.file';
 const attemptsMax = 100;
+/** Lock numbers start again from here, so that they keep to the 15 digits of `lockPattern`. */
+const numberWrap = 9e14;
 const lockPattern = /^lock\.([1-9][0-9]{0,14})$/;
 const tempPattern = /^lock\.[0-9a-f]{16}\.new$/;
 
@@ -54,48 +58,64 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   };
   if (isFileLocked && !hasUnixSockets()) return { release: async () => unlockFile() };
   try {
-    const server = await lockWithSocket(directory);
-    // `lock.<n>` stays, so the next holder uses n + 1 and no number is reused.
-    return { release: () => closeServer(server).then(unlockFile) };
+    const unlockSocket = await lockWithSocket(path.resolve(directory));
+    return { release: () => unlockSocket().then(unlockFile) };
   } catch (error) {
     unlockFile();
     throw error;
   }
 }
 
-async function lockWithSocket(directory: string): Promise<net.Server> {
-  const tempName = `lock.${crypto.randomBytes(8).toString('hex')}.new`;
+/** Resolves with a function that releases the lock. */
+async function lockWithSocket(directory: string): Promise<() => Promise<void>> {
+  const random = crypto.randomBytes(8);
+  const tempName = `lock.${random.toString('hex')}.new`;
+  const temp = path.join(directory, tempName);
   const server = await withSocketAddress(directory, tempName, (at) => listen(directory, at));
+  let ownLink: string | undefined;
+  const release = (): Promise<void> => {
+    for (const file of [temp, ownLink]) {
+      try {
+        if (file !== undefined) removeFileSync(file);
+      } catch {
+        // A closed socket locks nothing, and the next holder deletes it.
+      }
+    }
+    return closeServer(server);
+  };
   try {
-    removeStaleLocks(directory, await claimNumber(directory, tempName));
-    return server;
+    for (let attempts = 0; attempts < attemptsMax; attempts++) {
+      const earlier = listLocks(directory);
+      const holder = await probeSockets(directory, earlier);
+      if (holder.description !== undefined) throw lockedError(directory, holder);
+      const ownName = chooseName(earlier, random.readUInt32LE() + attempts);
+      if (!tryLink(temp, path.join(directory, ownName))) continue;
+      ownLink = path.join(directory, ownName);
+      const others = listLocks(directory).filter((name) => name !== ownName);
+      if ((await probeSockets(directory, others)).description === undefined) {
+        const temps = fs.readdirSync(directory).filter((name) => tempPattern.test(name));
+        for (const name of [...others, ...temps]) removeFileSync(path.join(directory, name));
+        return release;
+      }
+      removeFileSync(ownLink);
+    }
+    throw new RslError(
+      'RSL_STORAGE_LOCKED',
+      `${directory}: lost the race for the lock ${attemptsMax} times; stop the other processes`,
+    );
   } catch (error) {
-    await closeServer(server);
-    removeFileSync(path.join(directory, tempName));
+    await release();
     throw error;
   }
 }
 
-async function claimNumber(directory: string, tempName: string): Promise<number> {
-  for (let attempts = 0; attempts < attemptsMax; attempts++) {
-    const highest = highestLockNumber(directory);
-    const holder = await probeSockets(directory, highest);
-    if (holder.description !== undefined) throw lockedError(directory, holder);
-    const ownNumber = highest + 1;
-    if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
-      continue;
-    if (highestLockNumber(directory) === ownNumber) return ownNumber;
-    removeFileSync(path.join(directory, `lock.${ownNumber}`));
-  }
-  throw new RslError(
-    'RSL_STORAGE_LOCKED',
-    `${directory}: lost the race for the lock ${attemptsMax} times; stop the other processes`,
-  );
-}
+const listLocks = (directory: string): string[] =>
+  fs.readdirSync(directory).filter((name) => lockPattern.test(name));
 
-function highestLockNumber(directory: string): number {
-  const numbers = fs.readdirSync(directory).map((name) => Number(lockPattern.exec(name)?.[1] ?? 0));
-  return Math.max(0, ...numbers);
+/** Chooses a number above the existing ones, because earlier versions probe only the highest. */
+function chooseName(existing: readonly string[], randomStep: number): string {
+  const highest = Math.max(0, ...existing.map((name) => Number(lockPattern.exec(name)?.[1])));
+  return `lock.${(highest % numberWrap) + 1 + randomStep}`;
 }
 
 /** Creates a hard link. Returns false if another process won the race for the lock. */
@@ -105,7 +125,7 @@ function tryLink(from: string, to: string): boolean {
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // ENOENT: the winner has already deleted our socket, in `removeStaleLocks`.
+    // ENOENT: the winner has already deleted the temporary name of our socket.
     if (code === 'EEXIST' || code === 'ENOENT') return false;
     throw error;
   }
@@ -131,11 +151,12 @@ export async function findLockHolder(directory: string): Promise<string | undefi
   return hasUnixSockets() ? (await probeSockets(directory)).description : undefined;
 }
 
-async function probeSockets(
-  directory: string,
-  highest = highestLockNumber(directory),
-): Promise<Holder> {
-  return highest === 0 ? {} : withSocketAddress(directory, `lock.${highest}`, probeHolder);
+async function probeSockets(directory: string, names = listLocks(directory)): Promise<Holder> {
+  for (const name of names) {
+    const holder = await withSocketAddress(directory, name, probeHolder);
+    if (holder.description !== undefined) return holder;
+  }
+  return {};
 }
 
 function probeHolder(address: string): Promise<Holder> {
@@ -166,26 +187,18 @@ function listen(directory: string, address: string): Promise<net.Server> {
     server.unref();
     server.once('error', (cause: NodeJS.ErrnoException) => {
       const problem = `${directory}: cannot create the lock socket (${cause.message})`;
-      const isFull = cause.code === 'ENOSPC' || cause.code === 'EDQUOT';
-      const advice = isFull
+      const advice = isOutOfSpace(cause)
         ? 'free some space or inodes (see df -i)'
         : 'use a writable local file system';
       reject(new RslError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause }));
     });
-    server.listen(address, () => {
+    // Without `exclusive`, the primary of `node:cluster` would own a worker's socket, and would
+    // close it when the worker disconnects, although the worker may go on writing.
+    server.listen({ path: address, exclusive: true }, () => {
       server.on('error', () => {});
       resolve(server);
     });
   });
-}
-
-/** Deletes every `lock.<n>` below `ownNumber`, and every temporary socket name. */
-function removeStaleLocks(directory: string, ownNumber: number): void {
-  for (const name of fs.readdirSync(directory)) {
-    const match = lockPattern.exec(name);
-    const isOlderLock = match !== null && Number(match[1]) < ownNumber;
-    if (isOlderLock || tempPattern.test(name)) removeFileSync(path.join(directory, name));
-  }
 }
 
 const closeServer = (server: net.Server): Promise<void> =>

@@ -18,6 +18,7 @@ export {
   warnMovedOptionIgnored,
 } from './file-id.ts';
 export { fieldsOf, isNatural, isStoreId, parseJson, parseVoteBounds } from './json-fields.ts';
+export { isOutOfSpace } from './out-of-space.ts';
 export { RecordCodec, valueBytesOf } from './record-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { generateStoreId } from './store-id.ts';

@@ -210,7 +210,9 @@ export class SocketListener {
       if (isNetworkForbidden())
         return onError(new Error("Node's permission model forbids it; add --allow-net"));
       this.#server.once('error', onError);
-      this.#server.listen({ host, port, backlog: this.#backlog }, () => {
+      // Without `exclusive`, `node:cluster` would share the port among its workers, and would close
+      // it when this worker disconnects.
+      this.#server.listen({ host, port, backlog: this.#backlog, exclusive: true }, () => {
         this.#server.off('error', onError);
         this.#server.on('error', (error) => this.#onAcceptError(error));
         const bound = this.#server.address();

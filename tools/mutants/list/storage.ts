@@ -157,7 +157,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'S7: ignores the directory lock',
     file: 'packages/storage/src/directory-lock.ts',
-    find: 'if (holder.description !== undefined) throw lockedError(directory, holder);',
+    find: 'if (holder.description !== undefined) return holder;',
     replace: '',
     killer: 'packages/log-file/test/mutant-scenarios.test.ts',
   },

@@ -135,7 +135,8 @@ export class AdminServer {
 
   /** Resolves with the bound address. Rejects with RSL_LISTEN_FAILED. */
   async listen({ host, port }: HostPort): Promise<string> {
-    const listener = this.#listener.listen(port, host);
+    // `exclusive` keeps `node:cluster` from sharing or closing the port.
+    const listener = this.#listener.listen({ host, port, exclusive: true });
     await once(listener, 'listening').catch((error: Error) => {
       throw listenError(formatAddress({ host, port }), error);
     });

@@ -94,7 +94,9 @@ export class RespServer {
       server.once('error', (error) => {
         reject(listenError(formatAddress(options.listen), error));
       });
-      server.listen(options.listen.port, options.listen.host, backlog, resolve);
+      const { host, port } = options.listen;
+      // `exclusive` keeps `node:cluster` from sharing or closing the port.
+      server.listen({ host, port, backlog, exclusive: true }, resolve);
     });
     return new RespServer(server, options);
   }

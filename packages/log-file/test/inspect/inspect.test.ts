@@ -139,7 +139,6 @@ describe('an intact log', () => {
   test('produces the same report for a read-only directory', async (context) => {
     const directory = await createClosedLog([vote(1)], [vote(2)]);
     const { report: expected } = await inspectReadOnly(directory);
-    // The lock's socket stays writable. Without that, only root could tell that the lock is free.
     for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
       if (entry.isFile()) fs.chmodSync(path.join(directory, entry.name), 0o400);
     }

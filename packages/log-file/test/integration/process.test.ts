@@ -123,7 +123,7 @@ describe('the directory lock (S7)', () => {
     const directory = createTempDirectory();
     for (const _ of range(1, 5)) await (await openAndRecover(directory)).log.close();
     const locks = fs.readdirSync(directory).filter((name) => name.startsWith('lock.'));
-    expect(locks).toEqual(['lock.5']);
+    expect(locks).toEqual([]);
   });
 });
 

@@ -13,10 +13,11 @@ async function setUp(ids = [1]) {
   const node = await group.startWithAccount(ids);
   const directory = join(group.folder, 'backups', 'daily');
   const deposit = () => node.commands.deposit({ id: 'alice', amount: 1n }, patiently);
+  // macOS and Windows keep an empty file to lock.
   const files = () =>
     fs
       .readdirSync(directory)
-      .filter((name) => !name.startsWith('lock.'))
+      .filter((name) => name !== 'lock.file')
       .sort();
   return { deposit, directory, files, group, node };
 }
@@ -32,6 +33,18 @@ function duringCopy(node: BankNode, action: () => unknown): void {
     });
   });
 }
+
+test('a backup, a restored directory and a stopped member are plain files', async () => {
+  const { directory, group, node } = await setUp();
+  await node.backup(directory, patiently);
+  await restoreBackup({ backup: directory, dataDir: group.dataDir(2) });
+  await group.stop(1);
+  for (const folder of [directory, group.dataDir(1), group.dataDir(2)]) {
+    const entries = fs.readdirSync(folder, { recursive: true, withFileTypes: true });
+    expect(entries.filter((entry) => !entry.isFile() && !entry.isDirectory())).toEqual([]);
+    fs.cpSync(folder, `${folder}-copy`, { recursive: true });
+  }
+});
 
 test("a follower's backup restores every command that the leader has acknowledged", async () => {
   const { directory, group } = await setUp([1, 2, 3]);

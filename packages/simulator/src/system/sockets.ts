@@ -239,8 +239,9 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
     this.on('connection', onConnection);
   }
 
-  listen(address: ListenAddress, onListening: () => void): this {
+  listen(options: ListenAddress | { readonly path: string }, onListening: () => void): this {
     const { process } = this;
+    const address = typeof options === 'object' && 'path' in options ? options.path : options;
     const bind = (lookupError: Error | null, ip: string): void => {
       try {
         if (lookupError !== null) throw lookupError;
