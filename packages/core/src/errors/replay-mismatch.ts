@@ -49,7 +49,7 @@ function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mism
     (suspects === undefined ? '' : `That slot ran ${suspects}. `);
   const runtimeChange =
     `The slot originally ran on ${original}, and now runs on ${current}. ${runtimeAdvice}. ` +
-    'If the replay fails on the original runtime too, then either';
+    'If the replay fails on the original runtime too, then';
   const override = `To give up the acknowledged results from that slot on, add ${overrideOf(slot)}`;
   const restore =
     'To keep the state that it served, restore its backup in snapshots/diverged; see ' +
@@ -57,12 +57,15 @@ function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mism
   return {
     changed:
       difference +
-      (original === current ? 'Either' : runtimeChange) +
+      (original === current ? 'Either' : `${runtimeChange} either`) +
       ' an external package of the machine was changed, or the code of a byte-level machine, ' +
       'or the code breaks a rule in docs/guide/machines.md, as by keeping a counter outside ' +
       'the state. The data is intact. Restart no other member, because it may fail in the same ' +
       'way, and see "The replay check" in docs/guide/upgrades.md',
-    diverged: `${difference}This replica has diverged. ${restore}`,
+    diverged:
+      difference +
+      (original === current ? 'This' : `${runtimeChange} this`) +
+      ` replica has diverged. ${restore}`,
     unverifiable: `this replica has diverged, and its slot ${slot} cannot be verified. ${restore}`,
     skipped: `slot ${slot} has executed, so skipping it would undo its calls. ${override}`,
   }[kind];

@@ -14,12 +14,15 @@ import type { RuntimeMember } from './runtime-member.ts';
 /** True if voters have recorded a slot in several dialects, and no quorum of them in the same. */
 export function hasIrreconcilableRecords(voters: readonly RuntimeMember[]): boolean {
   const slots = voters.flatMap(({ recorded }) => [...recorded.dialects.keys()]);
-  const listed = voters.filter((voter) => !voter.needsRenewal && !voter.hasLostState);
+  const listed = voters.filter((voter) => !voter.needsRenewal);
+  const withState = listed.filter((voter) => !voter.hasLostState);
   return slots.some((slot) => {
-    const dialects = listed.flatMap(({ recorded }) => recorded.dialects.get(slot) ?? []);
+    const dialectsOf = (members: readonly RuntimeMember[]): number[] =>
+      members.flatMap(({ recorded }) => recorded.dialects.get(slot) ?? []);
+    const usable = dialectsOf(withState);
     const hasQuorum = (dialect: number): boolean =>
-      2 * dialects.filter((other) => other === dialect).length > voters.length;
-    return new Set(dialects).size > 1 && !dialects.some(hasQuorum);
+      2 * usable.filter((other) => other === dialect).length > voters.length;
+    return new Set(dialectsOf(listed)).size > 1 && !usable.some(hasQuorum);
   });
 }
 
