@@ -8,7 +8,7 @@ export function exitIfNodeCannotLoad(programName: string): void {
   if (typeof process.getBuiltinModule === 'function') return;
   process.stderr.write(
     `${programName}: RSL_UNSUPPORTED_ENVIRONMENT: Node ${process.versions.node} is not ` +
-      'supported; use Node 22.12 or later, or Node 20 from 20.19 on.\n',
+      'supported; use Node 20.19+, 22.12+, or 24 or later.\n',
   );
   process.exit(1);
 }

@@ -3,6 +3,8 @@ import { permissionError } from '../errors/environment.ts';
 import { RslError } from '../errors/errors.ts';
 import { workerEntryOf } from './worker-entry.ts';
 
+const minorMinByMajor: Readonly<Record<number, number>> = { 20: 19, 22: 12, 23: 2 };
+
 /**
  * What depends on whether Node, Bun or Deno runs the program, and on its flags. The functions are
  * methods of one object, so that the simulator can replace them.
@@ -30,16 +32,17 @@ export const jsRuntime = {
   /**
    * Throws RSL_UNSUPPORTED_ENVIRONMENT for a version of Node that `engines` excludes. Node 22.7
    * corrupts accented text, 22.8 ignores `allowPartialTrustChain`, and before 22.12 `require`
-   * cannot load an ES module, such as a package that a machine imports.
+   * cannot load an ES module, such as a package that a machine imports. Node 23.0 and 23.1 cannot
+   * open a directory to sync it.
    */
   checkVersion(): void {
     const { bun, deno, node } = process.versions;
     if (bun !== undefined || deno !== undefined) return;
     const [major = 0, minor = 0] = node.split('.', 2).map(Number);
-    if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+    if (major >= 24 || minor >= (minorMinByMajor[major] ?? Infinity)) return;
     throw new RslError(
       'RSL_UNSUPPORTED_ENVIRONMENT',
-      `Node ${node} is not supported; use Node 22.12 or later, or Node 20 from 20.19 on`,
+      `Node ${node} is not supported; use Node 20.19+, 22.12+, or 24 or later`,
     );
   },
 
