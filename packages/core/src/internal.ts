@@ -60,3 +60,4 @@ export { systemRandom } from './system/system-random.ts';
 export { checkWorkerModule } from './system/worker-entry.ts';
 export { resolveNumericOptions } from './options/numeric-options.ts';
 export { describePlace } from './engine/skips/stuck-slot.ts';
+export { releaseSwitchedToBy } from './sessions/control.ts';

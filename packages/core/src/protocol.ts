@@ -23,6 +23,7 @@ export {
   snapshotGoneError,
 } from './errors/errors.ts';
 export { newerFormatError } from './errors/newer-format.ts';
+export { copiedLogError } from './errors/copied-log.ts';
 export { olderFormatError } from './errors/older-format.ts';
 export {
   zeroBallot,

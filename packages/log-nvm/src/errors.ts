@@ -43,7 +43,9 @@ export function openOrThrow(path: string, log: NativeLog): void {
 
 export function openFailedError(path: string, status: NativeStatus): RslError {
   const problems: Partial<Record<NativeStatus, string>> = {
-    noLog: 'not an @rsl/log-nvm file, or both of its superblocks are corrupt',
+    noLog:
+      'not an @rsl/log-nvm file, or both of its superblocks are corrupt; if another program owns ' +
+      'the file, pass the path of a new one',
     truncated: 'the file is shorter than its superblock specifies',
     corrupt: "the log's superblocks or headers are corrupt",
     failed: 'the device failed to persist a write while the log was being opened',

@@ -1,8 +1,9 @@
 /** Opens or creates a log in non-volatile memory (NVM). An unreadable log is never replaced. */
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError, RslError } from '@rsl/core';
-import type { OpenContext } from '@rsl/core/protocol';
+import { copiedLogError, type OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
+import { checkAccess } from '@rsl/storage/data-files';
 import { abandonedStoreError } from '@rsl/storage/inspect';
 import { createLog } from './create.ts';
 import { discardDamagedHead } from './damaged-head.ts';
@@ -40,6 +41,7 @@ export async function openLog(
     native.close();
     throw noPersistentMemoryError(path, reason);
   };
+  checkAccess(path, fs.constants.R_OK | fs.constants.W_OK);
   try {
     if (!fs.existsSync(path)) checkRingSize(options.bytes, context);
     const newLog = fs.existsSync(path)
@@ -48,7 +50,6 @@ export async function openLog(
     const native = newLog ?? openFile(path);
     try {
       openOrThrow(path, native);
-      removeTempFiles(path);
       return {
         native,
         created: newLog !== undefined,
@@ -69,7 +70,13 @@ async function recoverState(
   { bytes, moved }: ResolvedOptions,
   context: OpenContext,
 ): Promise<{ readonly state: RingState; readonly copyStatus: CopyStatus }> {
-  checkIdentity(path, readMetadataArea(native, path).identity, context);
+  const { identity } = readMetadataArea(native, path);
+  checkIdentity(path, identity, context);
+  const fileId = fileIdOfPath(path);
+  const copyStatus = compareFileIds(identity.origin, fileId);
+  if (copyStatus === 'copied' && context.refusesCopies === true && !moved)
+    throw copiedLogError(path);
+  removeTempFiles(path);
   checkRingSize(native.readState().ringBytes, context);
   const { ringBytes } = native.readState();
   if (bytes !== ringBytes && bytes !== defaultOptions.bytes) {
@@ -79,8 +86,6 @@ async function recoverState(
     );
   }
   const state = await readOrRepairRing(path, native, context);
-  const fileId = fileIdOfPath(path);
-  const copyStatus = compareFileIds(state.identity.origin, fileId);
   if (copyStatus === 'original' && moved) warnMovedOptionIgnored(context.logger, path);
   const wasOnlyMoved = copyStatus !== 'original' && moved;
   if (!wasOnlyMoved) return { state, copyStatus };

@@ -67,6 +67,7 @@ export type CommandResultOf<M> = M extends Machine
 export type SharedReplicaOptions = Omit<
   ReplicaOptions<unknown, unknown>,
   | 'configChange'
+  | 'expectedAddresses'
   | 'snapshots'
   | 'group'
   | 'heap'

@@ -1,4 +1,5 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
+export { checkAccess, toAccessError } from '@rsl/storage/data-files';
 export type {
   ConnectAdminOptions,
   OperationArgs,
@@ -10,6 +11,7 @@ export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export type { NodeMachine, NodeSnapshotOptions } from './api.ts';
 export { writeBackup } from './storage/backup.ts';
 export { checkNoLaterSlots } from './storage/check-backup.ts';
+export { checkHostDirectory } from './storage/check-directory.ts';
 export { checkLoadable } from './storage/check-loadable.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
 export { openHost } from './host/start-host.ts';

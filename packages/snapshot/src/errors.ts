@@ -1,5 +1,6 @@
 /** Converts file system errors and unknown thrown values to the library's error types. */
 import { InvalidOptionError, RslError } from '@rsl/core';
+import { toAccessError } from '@rsl/storage/data-files';
 
 /** Wraps a failed system call in an RslError. Returns any other error unchanged. */
 export function toStorageError(file: string, cause: unknown): unknown {
@@ -10,7 +11,8 @@ export function toStorageError(file: string, cause: unknown): unknown {
     const problem = `${file}: the disk is full; existing snapshots are intact`;
     return new RslError('RSL_STORAGE_FULL', problem, { cause });
   }
-  return new RslError('RSL_STORAGE_FAILED', `${file}: ${message}`, { cause });
+  const failure = new RslError('RSL_STORAGE_FAILED', `${file}: ${message}`, { cause });
+  return toAccessError(cause, file) ?? failure;
 }
 
 export async function withStorageErrors<T>(file: string, run: () => Promise<T>): Promise<T> {

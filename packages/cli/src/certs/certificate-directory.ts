@@ -4,10 +4,11 @@
  * `NAME.crt` and `NAME.key`.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificateRequest, KeyAndCertificate } from '@rsl/certificates';
 import { InvalidOptionError } from '@rsl/core';
+import { checkAccess } from '@rsl/node/internal';
 import { replaceFile } from '@rsl/platform';
 
 export interface IssuedCertificate {
@@ -22,6 +23,7 @@ export class CertificateDirectory {
   readonly #directory: string;
 
   constructor(directory: string) {
+    checkAccess(directory, constants.R_OK | constants.X_OK);
     this.#directory = directory;
   }
 
@@ -36,13 +38,14 @@ export class CertificateDirectory {
 
   readTrusted(): X509Certificate[] {
     const blocks = this.#read('ca.crt').match(/-----BEGIN CERT[^]+?END CERTIFICATE-----/g) ?? [];
-    return blocks.map((block) => new X509Certificate(block));
+    if (blocks.length === 0) throw this.#foreignFileError('ca.crt');
+    return blocks.map((block) => this.#parse('ca.crt', () => new X509Certificate(block)));
   }
 
   /** Returns the CA that signs new certificates. */
   readAuthority(): KeyAndCertificate {
     const key = this.#read('ca.key');
-    const privateKey = createPrivateKey(key);
+    const privateKey = this.#parse('ca.key', () => createPrivateKey(key));
     const certificate = this.readTrusted().find((ca) => ca.checkPrivateKey(privateKey));
     if (certificate !== undefined) return { key, cert: certificate.toString() };
     const reason = `${this.pathOf('ca.key')} is not the key of a CA in ${this.pathOf('ca.crt')}`;
@@ -54,7 +57,8 @@ export class CertificateDirectory {
       /^(member|client)-.+\.crt$/.test(file),
     );
     return files.sort().map((file) => {
-      const certificate = new X509Certificate(this.#read(file));
+      const text = this.#read(file);
+      const certificate = this.#parse(file, () => new X509Certificate(text));
       const request = {
         commonName: certificate.subject.replace(/^CN=/, ''),
         uris: alternativeNames(certificate, /^URI:/),
@@ -80,6 +84,20 @@ export class CertificateDirectory {
   write(name: string, { cert, key }: KeyAndCertificate): void {
     this.writeCertificates(name, cert);
     this.writeKey(name, key);
+  }
+
+  #parse<T>(file: string, parse: () => T): T {
+    try {
+      return parse();
+    } catch (cause) {
+      throw this.#foreignFileError(file, cause);
+    }
+  }
+
+  #foreignFileError(file: string, cause?: unknown): InvalidOptionError {
+    const problem = `${this.pathOf(file)} is damaged, or was not written by \`rsl certs\``;
+    const advice = 'pass the directory that `rsl certs init` created';
+    return new InvalidOptionError('--dir', `${problem}; ${advice}`, { cause });
   }
 
   #read(file: string): string {

@@ -1,5 +1,6 @@
 /** Turns an error into an exit code and a one-line message for stderr. */
 import { ApplicationError, errorCodes, isRslError, type RslErrorCode } from '@rsl/core';
+import { toAccessError } from '@rsl/node/internal';
 import { CommanderError } from 'commander';
 import { toPrintable } from './format.ts';
 import { programName } from './output.ts';
@@ -30,6 +31,8 @@ export function describeError(error: unknown): string {
     return `${code}: ${sentence} ${adviceByCode[code] ?? errorCodes[code].action}`;
   }
   if (!(error instanceof Error)) return String(error);
+  const denied = toAccessError(error);
+  if (denied !== undefined) return describeError(denied);
   if (!error.message.includes('Access to this API has been restricted'))
     return `${error.name}: ${error.message}`;
   return `${error.message.replace(/\.$/, '')}. Run Node without --permission, or allow the access.`;

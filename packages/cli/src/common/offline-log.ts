@@ -1,11 +1,17 @@
 /** Gives the offline commands one interface to a file log and to a log on persistent memory. */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { lockLog } from '@rsl/log-file';
 import { checkLogOwner, inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import { type LockedNvmLog, lockNvmLog } from '@rsl/log-nvm';
-import { groupDirectoryOf, readLocation, writeGroupDirectory } from '@rsl/node/internal';
+import {
+  checkAccess,
+  checkHostDirectory,
+  groupDirectoryOf,
+  readLocation,
+  writeGroupDirectory,
+} from '@rsl/node/internal';
 import { findExistingFile, type RestoredBackup } from '@rsl/snapshot/offline';
 
 /** A locked log of either kind. `withLockedLog` gives a file log the methods of `LockedNvmLog`. */
@@ -22,6 +28,8 @@ export interface LogPath {
  * gone, because an outdated copy lacks acknowledged commands.
  */
 export function logPathOf({ data, log }: { data: string; log?: string | undefined }): LogPath {
+  for (const directory of [data, log ?? join(data, 'log')])
+    checkAccess(directory, constants.R_OK, data);
   const recorded = resolve(data, readLocation(data) ?? 'log');
   const path = log ?? recorded;
   if (!existsSync(path) && path !== resolve(data, 'log'))
@@ -39,6 +47,7 @@ export const isHostDirectory = (data: string): boolean => existsSync(join(data, 
  * Pass `hostedGroup` only for a host.
  */
 export async function prepareTarget(option: string, data: string, hostedGroup: string | undefined) {
+  if (hostedGroup !== undefined) checkHostDirectory(data);
   const directory = hostedGroup === undefined ? data : groupDirectoryOf(data, hostedGroup);
   const isTaken =
     hostedGroup === undefined

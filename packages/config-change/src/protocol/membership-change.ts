@@ -176,6 +176,13 @@ export class MembershipChange {
     if (store === placeholderStoreId) return 'was removed; if it stops, start it again';
     if (this.#isPredecessor(id, context))
       return 'was removed at another address; stop that node, or delete its data if it has moved';
+    const isSilent = context.peers.isConnected(id) && context.peers.get(id)?.isStale !== false;
+    if (
+      this.#targetStore(id) === undefined &&
+      isSilent &&
+      context.current.members.some((member) => member.id === id)
+    )
+      return 'has not joined the group, for a reason that its alarms in `rsl status` give';
     if (this.#targetStore(id) === undefined && store && memberOf(context.current, id, store))
       return 'has not lost its data, and so needs no renewal';
     const unfitness = context.pollUnfitness(id);

@@ -37,6 +37,13 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * new addresses, use `change({ move })` from @rsl/config-change.
    */
   readonly peers?: readonly PeerAddress[];
+  /**
+   * The addresses at which the operator expects the members, including this replica. If the
+   * configuration in the log has none of them, the group has moved, or the disk is a clone whose
+   * original group runs elsewhere. The replica then dials `peers`, but no address of that
+   * configuration. Without this option, it dials both.
+   */
+  readonly expectedAddresses?: readonly string[];
   readonly limits?: Partial<PrimaryLimits>;
   readonly timings?: Partial<PrimaryTimings>;
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */

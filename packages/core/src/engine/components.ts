@@ -121,10 +121,12 @@ export function createComponents(options: LocalEngineOptions) {
 /** Creates the components that find the group, and decide whether this replica may vote in it. */
 function createMembership(context: EngineContext, configuredPeers: LocalEngineOptions['peers']) {
   const { group: groupName, identity: self, logger, recovered, timings } = context;
+  const addressChooser = new AddressChooser(configuredPeers, logger);
+  addressChooser.avoidUnlessExpected(recovered.membership, context.expectedAddresses);
   const admission = new Admission({
     ...context,
     self,
-    addressChooser: new AddressChooser(configuredPeers, logger),
+    addressChooser,
     sentRefusals: new SentRefusals(context),
   });
   const { info, lastStartNonce: nonce, startCount: count } = recovered;

@@ -44,6 +44,7 @@ export interface LocalEngineOptions
   readonly codecs: WrapperCodecs;
   readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;
   readonly peers: readonly PeerAddress[];
+  readonly expectedAddresses?: readonly string[] | undefined;
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
   /** Whether to detect that the host was suspended, after which a lease cannot be trusted. */

@@ -81,6 +81,7 @@ export interface ResolvedOptions {
   /** The initial value, which `Replica.setLeaderCookie` can replace. */
   readonly leaderCookie: string | undefined;
   readonly policy: ElectionPolicy;
+  readonly expectedAddresses?: readonly string[] | undefined;
 }
 
 export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = {
@@ -91,6 +92,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   transport: true,
   sharedTransport: true,
   peers: true,
+  expectedAddresses: true,
   limits: true,
   timings: true,
   slow: true,
@@ -183,13 +185,26 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
+  const { expectedAddresses = [] } = options;
+  if (!Array.isArray(expectedAddresses) || expectedAddresses.some((one) => typeof one !== 'string'))
+    throw new InvalidOptionError('expectedAddresses', 'expected an array of strings');
   const installed = resolveInstalled(options);
   const offers = resolveOffers(options, installed);
   const leaderCookie = resolveLeaderCookie(options.leaderCookie);
   const skips = resolveSkips(options);
   checkStateMachine(options.stateMachine);
   const policy = resolveElectionPolicy(options, timings);
-  return { limits, timings, slow, skips, installed, offers, leaderCookie, policy };
+  return {
+    limits,
+    timings,
+    slow,
+    skips,
+    installed,
+    offers,
+    leaderCookie,
+    policy,
+    expectedAddresses,
+  };
 }
 
 function checkStateMachine(machine: object): void {

@@ -26,6 +26,11 @@ export interface OpenContext extends ProcessContext {
    * the log.
    */
   readonly findSnapshotSlot?: (groupId: GroupId) => Promise<Slot>;
+  /**
+   * True if the caller will refuse a log whose `copyStatus` is `copied`. A log store may then throw
+   * `copiedLogError` itself, so that it leaves the copy unchanged.
+   */
+  readonly refusesCopies?: boolean;
 }
 
 /**

@@ -32,8 +32,8 @@ export interface LogInfo {
   readonly position: number;
   /**
    * Whether the store seems to have been copied. `original`: the files are the originals. `copied`:
-   * they were copied or restored from a backup. `device-changed`: only the disk's device number has
-   * changed.
+   * they were copied or restored from a backup, so a replica refuses to start. `device-changed`:
+   * only the disk's device number has changed.
    */
   readonly copyStatus: 'original' | 'device-changed' | 'copied';
   /**

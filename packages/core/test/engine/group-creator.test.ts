@@ -45,7 +45,7 @@ function createFixture(membership?: Membership, agreed?: Membership, initialStat
       },
       send: (to, message) => sent.push({ to, message }),
       log: {},
-      admission: { setSeeds() {}, onDeletedGroup() {}, mayGroupAlreadyExist: false },
+      admission: { setSeeds() {}, onGroupRefused() {}, mayGroupAlreadyExist: false },
       rollbackDetector: { isCheckComplete: true },
     },
     membership,

@@ -32,7 +32,7 @@ export interface SharedFileLog {
    * Opens the directory to list and delete groups, and keeps it open until `close`. Create the
    * context with `createOpenContext`. Rejects with the same errors as opening a group's log.
    */
-  open(context: ProcessContext): Promise<OpenSharedLog>;
+  open(context: ProcessContext & Pick<OpenContext, 'refusesCopies'>): Promise<OpenSharedLog>;
 }
 
 /** The directory of a {@link SharedFileLog}, while it is open. */

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/protocol';
+import { checkFilesAccess } from '@rsl/storage/data-files';
 import { lockDirectory } from '@rsl/storage/directory-lock';
 import { checkLogFormat } from '../format/check-format.ts';
 import {
@@ -35,6 +36,7 @@ export interface LockedLog {
  */
 export async function lockLog(directory: string): Promise<LockedLog> {
   jsRuntime.checkCanSyncFiles();
+  checkFilesAccess(directory, (name) => /^(identity|lock\.\d+)$/.test(name));
   if (!fs.existsSync(identityFile(directory))) throw noLogError(directory);
   checkLogFormat(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {

@@ -4,6 +4,7 @@ import { CorruptionError, RslError, type StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
 import { checkLogFormat } from '../format/check-format.ts';
+import { checkLogFiles, checkNotCopied } from '../format/check-owner.ts';
 import {
   listDirectory,
   prepareDirectory,
@@ -96,6 +97,11 @@ export async function lockAndOpen<T>(
     throw new RslError('RSL_STORAGE_UNUSABLE', `${directory}: ${problem}; ${advice}`);
   }
   checkLogFormat(directory);
+  try {
+    checkLogFiles(directory);
+  } catch (error) {
+    throw toStorageError(directory, error);
+  }
   prepareDirectory(directory, files);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw toStorageError(directory, error);
@@ -117,11 +123,13 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const created = !listing.hasIdentity;
   // Verify the identity file before changing the log, which might belong to another replica.
   const existingIdentity = created ? undefined : readIdentity(directory, context);
+  if (existingIdentity === undefined) removeUnfinishedStore(directory, listing, files);
+  else if (context.refusesCopies === true && !options.moved)
+    checkNotCopied(directory, existingIdentity);
   for (const file of listing.tempFiles) files.remove(file);
   // Throws if an earlier run with `sync: 'none'` may have lost writes.
   await prepareUnsyncedFlag(directory, options);
   if (created) {
-    removeUnfinishedStore(directory, listing, files);
     const freeBytes = freeBytesOf(fs.statfsSync(directory));
     const segmentBytes = segmentBytesFor(freeBytes, options.segmentBytes);
     await createStore(directory, context, { ...options, segmentBytes }, files);

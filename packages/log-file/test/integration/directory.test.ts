@@ -186,7 +186,7 @@ describe('a restricted file system', () => {
     try {
       await expect(openFileLog(directory)).rejects.toMatchObject({
         code: 'RSL_STORAGE_UNUSABLE',
-        message: expect.stringContaining('check owner and mode'),
+        message: expect.stringContaining('chown -R 65534'),
       });
     } finally {
       process.seteuid?.(0);

@@ -14,6 +14,7 @@ import { type Addresses, type Logger, type PeerAddress, type Replica, RslError }
 import { encodeCheckedJson, parseCheckedJson, realTimers } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { replaceFile } from '@rsl/platform';
+import { withStorageErrors } from '@rsl/storage/data-files';
 import { haveSameAddresses, peerAddressOf } from '../addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
 
@@ -157,6 +158,11 @@ export class OwnAddressUpdater {
       const chosen = chooseOwnAddresses(this.#own, stored, history, this.#otherAddresses);
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
+    // A clone that has never met a group must find its options new at its next start too.
+    const expected = expectedAddressesOf(this.#options, this.#replica.id, this.#history);
+    const addresses = this.#replica.status().members.flatMap((one) => Object.values(one.addresses));
+    if (expected.length > 0 && !expected.some((one) => addresses.includes(one)))
+      await this.#catchUp();
     const former = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
     await this.#writeHistory({ ...this.#own, former: [...former].slice(-formerAddressesMax) });
     // Before warning of a mismatch, catch up on changes that were made while this node was down.
@@ -305,6 +311,33 @@ export class OwnAddressUpdater {
       await this.#sleep(Math.min(attempt * retryDelayMsMin, retryDelayMsMax));
     }
   }
+}
+
+/**
+ * Returns the replica option `expectedAddresses`. It is empty if the node has run in its group with
+ * the same address before, because the list may then be outdated by calls of `members.move`.
+ */
+export function readExpectedAddresses(
+  options: Omit<OwnAddressOptions, 'logger'>,
+  id: number,
+): readonly string[] {
+  const file = options.dataDir && addressFileOf(options.dataDir);
+  const text = file && withStorageErrors(`read ${file}`, () => readIfExists(file));
+  return expectedAddressesOf(options, id, file && text ? parseHistory(text, file) : undefined);
+}
+
+function expectedAddressesOf(
+  { listen, members }: Pick<OwnAddressOptions, 'listen' | 'members'>,
+  id: number,
+  history: AddressHistory | undefined,
+): readonly string[] {
+  const listed = members.find((member) => member.id === id)?.addresses;
+  const hasRunThere =
+    history?.former.includes(peerAddressOf(listed ?? {})) === true &&
+    (listed !== undefined || history.listen === (listen ?? ''));
+  if (hasRunThere || members.length === 0) return [];
+  const addresses = members.flatMap((member) => Object.values(member.addresses));
+  return [...new Set([...addresses, listen])].filter((address) => address !== undefined);
 }
 
 /** Throws RSL_INCOMPATIBLE if `address.json` has a newer format. Ignores all other problems. */

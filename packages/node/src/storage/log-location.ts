@@ -58,7 +58,7 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
   let log: LogStore | undefined;
   let recordCount = 0;
   try {
-    log = await factory.open(context);
+    log = await factory.open({ ...context, refusesCopies: true });
     await log.recover(() => {
       recordCount += 1;
     });

@@ -3,9 +3,10 @@
  * repeated: the directory may hold what an earlier call for the same snapshot has left there.
  */
 import { createHash } from 'node:crypto';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { InvalidOptionError, silentLogger } from '@rsl/core';
 import { realTimers, type SnapshotDescriptor, type SnapshotMeta } from '@rsl/core/protocol';
+import { isForeignFile } from '@rsl/storage/data-files';
 import { checkPath } from '../errors.ts';
 import { committedPath, isDraftFileName } from '../store/file-names.ts';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
@@ -35,7 +36,9 @@ export async function writeSnapshot({
   checkPath('to', directory);
   const ownName = basename(committedPath(directory, descriptor.slot));
   const isLeftover = (name: string): boolean =>
-    name === ownName || isDraftFileName(name) || name.startsWith('lock.');
+    name === ownName || isDraftFileName(name)
+      ? !isForeignFile(join(directory, name), /^RSLSNAP/)
+      : name.startsWith('lock.');
   if ((await findExistingFile(directory, isLeftover)) !== undefined) throw notEmptyError(directory);
   const options = resolveStoreOptions(directory, {});
   const context = { group, logger: silentLogger };

@@ -3,9 +3,10 @@
  * option, and one *stored* in the configuration. Either may be outdated, and the stored address
  * cannot be corrected without a quorum, so they are tried alternately. Dialing a wrong address is
  * safe: a peer is treated as the member only if it has the member's ID and store ID (the random ID
- * of its log).
+ * of its log). The exception is a cloned disk, which has the store ID of its original. A replica
+ * therefore never dials its stored group if the operator expects all members elsewhere.
  */
-import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';
+import type { Addresses, Member, Membership, ReplicaId } from '../../paxos/membership.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
@@ -28,14 +29,37 @@ export class AddressChooser {
   readonly #listed: ReadonlyMap<ReplicaId, Addresses>;
   readonly #logger: Logger;
   #choices = new Map<ReplicaId, Choice>();
+  /** The members whose stored addresses must not be dialed. */
+  #avoided: readonly Member[] = [];
 
   constructor(listed: readonly PeerAddress[], logger: Logger) {
     this.#listed = new Map(listed.map(({ addresses, id }) => [id, addresses]));
     this.#logger = logger;
   }
 
+  /** Avoids the addresses of `stored` for the rest of this run, unless one of them is expected. */
+  avoidUnlessExpected(stored: Membership | undefined, expected: readonly string[] = []): void {
+    if (stored === undefined || expected.length === 0) return;
+    const addresses = [...new Set(stored.members.flatMap((one) => Object.values(one.addresses)))];
+    if (addresses.some((address) => address !== undefined && expected.includes(address))) return;
+    this.#avoided = [...stored.members, ...stored.previous];
+    this.#logger.warn(
+      { event: 'address', stored: addresses, listed: expected },
+      'the list of members shares no address with the group in the log, so only the listed ' +
+        'addresses are dialed. If the whole group has moved, start its other members there. ' +
+        'Otherwise list the current members, or check that this is the right data directory',
+    );
+  }
+
+  #isAvoided({ addresses, id }: PeerAddress): boolean {
+    const isSame = (other: Addresses): boolean =>
+      Object.keys(addresses).some((name) => name !== 'client' && addresses[name] === other[name]);
+    return this.#avoided.some((member) => member.id === id && isSame(member.addresses));
+  }
+
   /** Returns `peer` with the addresses to dial now. */
   choose(peer: PeerAddress): PeerAddress {
+    if (this.#isAvoided(peer)) return { id: peer.id, addresses: this.#listed.get(peer.id) ?? {} };
     const choice = this.#choices.get(peer.id);
     if (choice?.usesListed !== true || choice.storedKey !== JSON.stringify(peer.addresses))
       return peer;
@@ -55,7 +79,7 @@ export class AddressChooser {
     const choices = new Map<ReplicaId, Choice>();
     let hasSwitched = false;
     for (const member of members) {
-      const choice = this.#choiceFor(member);
+      const choice = this.#isAvoided(member) ? undefined : this.#choiceFor(member);
       if (choice === undefined) continue;
       choices.set(member.id, choice);
       if (isConnected(member)) {

@@ -55,8 +55,8 @@ export class Admission {
   readonly #peersAhead = new Set<ReplicaId>();
   /** The current claim: the peer that last made it, and when it was first and last made. */
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
-  /** The latest report of a group that this replica has deleted. It expires like a claim. */
-  #deletedGroup: { readonly message: string; readonly atMs: number } | undefined;
+  /** The latest report of a group that this replica must not join. It expires like a claim. */
+  #refusedGroup: { readonly message: string; readonly atMs: number } | undefined;
   #peerListJson = '';
   #needsFlush = false;
   #checkedAtMs = -Infinity;
@@ -81,7 +81,7 @@ export class Admission {
   setMembership(membership: Membership): void {
     this.#tracker.setMembership(membership);
     this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots();
-    this.#claim = this.#deletedGroup = undefined;
+    this.#claim = this.#refusedGroup = undefined;
     this.#reclassify();
     this.#updateRenewalAlarm();
   }
@@ -170,9 +170,9 @@ export class Admission {
     return true;
   }
 
-  /** Raises an alarm with `message`, because a peer has a group that this replica has deleted. */
-  onDeletedGroup(message: string): void {
-    this.#deletedGroup = { message, atMs: this.#deps.clock.nowMs() };
+  /** Raises an alarm with `message`, because a peer has a group that this replica must not join. */
+  onGroupRefused(message: string): void {
+    this.#refusedGroup = { message, atMs: this.#deps.clock.nowMs() };
   }
 
   /** Called for every valid frame. `isDenied` is true if the sender was not allowed to send it. */
@@ -353,9 +353,9 @@ export class Admission {
   #alarms(nowMs: number): readonly Alarm[] {
     const { isCutOff, membership } = this.#tracker;
     const { alarms } = this.#peers.receivedRefusals;
-    const deleted = this.#deletedGroup;
-    if (deleted !== undefined && nowMs - deleted.atMs < claimTtlMs)
-      return [{ kind: 'not-admitted', member: this.#deps.self.id, message: deleted.message }];
+    const refused = this.#refusedGroup;
+    if (refused !== undefined && nowMs - refused.atMs < claimTtlMs)
+      return [{ kind: 'not-admitted', member: this.#deps.self.id, message: refused.message }];
     if (this.#claim === undefined || (membership.number > 0 && !isCutOff)) return alarms;
     if (nowMs - this.#claim.sinceMs < claimAlarmDelayMs) return alarms;
     const message =

@@ -42,7 +42,7 @@ interface GroupCreatorDeps {
   readonly log: Pick<LogStore, 'hasDiscardedStore'>;
   readonly peers: Pick<PeerTable, 'all' | 'statusOf'>;
   readonly send: SendEngineMessage;
-  readonly admission: Pick<Admission, 'mayGroupAlreadyExist' | 'onDeletedGroup' | 'setSeeds'>;
+  readonly admission: Pick<Admission, 'mayGroupAlreadyExist' | 'onGroupRefused' | 'setSeeds'>;
   readonly rollbackDetector: Pick<RollbackDetector, 'isCheckComplete'>;
 }
 
@@ -423,7 +423,8 @@ export class GroupCreator {
       return this.#onDeletedGroup(from);
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
-    if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
+    if (restored !== undefined && !sameInitialState(membership.initialState, restored))
+      return this.#deps.admission.onGroupRefused(restoredBackupMessage(from.id));
     const isInitial = membership.number === 1;
     if (isInitial && !isInitialMembership(this.#deps.groupName, membership)) return;
     // Every initial member logged its acceptance of this membership. If this replica is one of them
@@ -443,7 +444,7 @@ export class GroupCreator {
       `replica ${from.id} still has the group of this name that was deleted on replica ` +
       `${self.id}. To replace that group, delete it on every member, including this one again, ` +
       `and then create it. To rejoin it, remove member ${self.id} from it and add it again`;
-    admission.onDeletedGroup(message);
+    admission.onGroupRefused(message);
     const attempt = this.#attempt;
     if (attempt !== undefined) attempt.conflict = { ...attempt.conflict, message };
   }
@@ -593,6 +594,12 @@ function mismatchWith(existing: Membership, listed: readonly PeerAddress[]): Rsl
 const startOverAdvice =
   'if all members are running and none has a group, give all of them new data directories, ' +
   'restore the same backup into each if you have one, and create the group again';
+
+const restoredBackupMessage = (peer: number): string =>
+  'this replica holds a restored backup, which can only start a new group, but replica ' +
+  `${peer} runs a group that did not start from that backup. To rejoin that group, restart this ` +
+  'replica with an empty data directory; it then copies the state from the others, provided that ' +
+  'a majority of them runs. To replace the group instead, restore the backup on every member';
 
 const describeState = (initialState: InitialState | undefined): string =>
   initialState === undefined
