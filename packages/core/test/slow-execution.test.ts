@@ -1,5 +1,6 @@
 /** Checks that a slow slot causes no election if the state machine warns of it. */
 import { clock, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
+import { withReleases } from '@rsl/fixtures/core/with-releases.ts';
 import { afterEach, expect, test } from 'vitest';
 import type { Batch, BatchResults } from '@rsl/core';
 import { PaxosHarness } from './paxos/harness.ts';
@@ -37,6 +38,25 @@ test('the leader announces and flushes a decision before it executes a slow slot
   const startMs = clock.nowMs();
   await until('two election timeouts', () => clock.nowMs() > startMs + 600);
   expect(leader.status()).toMatchObject({ state: 'leader', ballot });
+});
+
+test('the leader announces a switch of releases before it runs the migrations', async () => {
+  const sentBeforeSwitch: string[][] = [];
+  const events: string[] = [];
+  const machine = () => {
+    const created = withReleases('a');
+    created.releases.switchTo = () => void sentBeforeSwitch.push(events.slice(-3));
+    return created;
+  };
+  const group = (cluster = new Cluster({ machine }));
+  for (const id of [1, 2, 3]) await group.start(id);
+  group.shouldDeliver = (from) => events.push(`send from ${from}`) > 0;
+  for (const endpoint of group.network.endpoints())
+    Object.assign(endpoint, { flush: () => events.push('flush') });
+  await group.replica(1).createGroup(group.members);
+  await until('the switch', () => sentBeforeSwitch.length > 0);
+  const send = `send from ${(await group.leader()).id}`;
+  expect(sentBeforeSwitch[0]).toEqual([send, send, 'flush']);
 });
 
 function setUp(): PaxosHarness {

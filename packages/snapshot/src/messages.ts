@@ -102,6 +102,8 @@ export type SnapshotRequest =
    * an older snapshot would need. Response: `verified` on success, and otherwise none.
    */
   | { readonly kind: 'verify-newest' }
+  /** Checks that the snapshots still exist, before a truncation. Response: `snapshots-checked`. */
+  | { readonly kind: 'check-snapshots' }
   /** The log had no room for the slots that are needed to undo a recent migration. */
   | { readonly kind: 'recovery-point-lost' }
   /** Sent by core, when the result of comparing the members' states changes. No response. */
@@ -135,6 +137,8 @@ export type SnapshotResponse =
    * the amount replayed since the previous report.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
+  /** The list of snapshots has just been compared with the store, and is up to date. */
+  | { readonly kind: 'snapshots-checked' }
   /** This snapshot was just read and found intact. */
   | { readonly kind: 'verified'; readonly digest: string }
   /**

@@ -22,6 +22,7 @@ import {
   type GroupSettings,
   initialGroupSettings,
   readGroupSettings,
+  toRestoredSettings,
   versionProblemOf,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
@@ -196,7 +197,7 @@ export async function* toInitialStateImage(
     const { settings } = header;
     yield encodeImageHeader({
       ...header,
-      settings: { ...settings, release: undefined },
+      settings: toRestoredSettings(settings),
       slot: slot ?? header.slot,
       highestBatchBallot: zeroBallot,
     });

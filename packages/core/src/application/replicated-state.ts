@@ -21,7 +21,7 @@ import { ImageStream } from './image-stream.ts';
 
 export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
-  readonly #machine: Pick<StateMachine, 'load' | 'save'>;
+  readonly #machine: Pick<StateMachine, 'load' | 'releases' | 'save'>;
   /** The images whose state machine iterators have yet to end. */
   readonly #openImages = new Set<ImageStream>();
   #isLoading = false;
@@ -30,7 +30,7 @@ export class LocalReplicatedState implements ReplicatedState {
 
   constructor(
     runner: StateMachineRunner,
-    machine: Pick<StateMachine, 'load' | 'save'>,
+    machine: Pick<StateMachine, 'load' | 'releases' | 'save'>,
     heap?: Heap,
   ) {
     this.#heap = heap;
@@ -56,11 +56,12 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   get switchSlot(): Slot | undefined {
-    return this.#runner.settings.release?.slot;
+    return this.#runner.settings.release?.slot || undefined; // Slot 0 stands for a restore.
   }
 
   get migration(): ReplicatedState['migration'] {
-    return this.#runner.settings.release?.migration;
+    const migration = this.#runner.settings.release?.migration;
+    return migration?.slot === 0 ? undefined : migration;
   }
 
   get replayCostMs(): number {
@@ -152,6 +153,10 @@ export class LocalReplicatedState implements ReplicatedState {
 
   cancelSnapshotWait(): void {
     this.#runner.cancelSnapshotWait();
+  }
+
+  replaceDeletedReleases(): void {
+    this.#machine.releases?.replaceDeleted?.();
   }
 
   /** Validates the header before any state is changed. */

@@ -7,7 +7,13 @@
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
 import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-history.ts';
-import { type GroupSettings, releaseStampOf, versionProblemOf } from '../codec/group-settings.ts';
+import {
+  type GroupSettings,
+  type ReleaseId,
+  releaseStampOf,
+  restoredReleaseOf,
+  versionProblemOf,
+} from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import type { SlotTimer } from '../proposals/slot-timer.ts';
@@ -269,7 +275,8 @@ export class StateMachineRunner {
     else this.checksums.restart(slot, checksums);
     this.timers.reset();
     this.#proposals.onSnapshotInstalled();
-    if (settings.release?.number !== previous.release?.number) this.#resendCommands(previous);
+    const hasSwitched = settings.release?.number !== previous.release?.number;
+    if (hasSwitched && this.#machine.releases !== undefined) this.#resendCommands(previous);
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
       () =>
@@ -374,7 +381,7 @@ export class StateMachineRunner {
     let failure: string | undefined;
     if (id === release?.id) releases.activate(id);
     else if (isSkipped) failure = `an operator has skipped slot ${plan.slot}`;
-    else if (!isApplied) failure = releases.switchTo(id, this.#copyContext());
+    else if (!isApplied) failure = this.#runSwitch(id);
     // A stored state does not execute the slot again, but its version shows whether the migrations
     // ran. If a later switch has run them instead, that switch also corrects this guess.
     else if (version >= applicationVersion && version <= (this.stored.position.version ?? 1))
@@ -398,6 +405,13 @@ export class StateMachineRunner {
     }
     const next = { ...attempt, id, failedId: undefined };
     plan.settings = { ...plan.settings, applicationVersion: version, release: next };
+  }
+
+  #runSwitch(id: ReleaseId): string | undefined {
+    // Nothing can interrupt a migration to warn of it, so let the followers start it now.
+    this.#plan.warnOfSlowExecution?.();
+    const savedBy = restoredReleaseOf(this.settings);
+    return this.#releases.switchTo(id, { ...this.#copyContext(), savedBy });
   }
 
   /** Call after a switch. None of the pending commands can execute as they were sent. */

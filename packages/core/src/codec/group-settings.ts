@@ -18,7 +18,7 @@ export type ReleaseId = string;
 export interface GroupRelease {
   /** Counts the attempts from 1, whether or not they succeeded. */
   readonly number: number;
-  /** The slot of the attempt. */
+  /** The slot of the attempt, or 0 in a backup that has just been restored. */
   readonly slot: Slot;
   /** The release that executes the slots from then on. Undefined until an attempt succeeds. */
   readonly id: ReleaseId | undefined;
@@ -30,7 +30,7 @@ export interface GroupRelease {
   readonly migration?: GroupMigration | undefined;
 }
 
-/** A switch of releases that has run migrations. */
+/** A switch of releases that has run migrations. With slot 0, the restore of a backup. */
 export interface GroupMigration {
   readonly slot: Slot;
   /** For how long the group had had a leader by then, in total. */
@@ -78,6 +78,23 @@ export const releaseStampOf = ({ release }: GroupSettings): number =>
 /** True if a failed switch is attempted again once the group's limit is `memoryBytesMax`. */
 export const isRetriedWith = (release: GroupRelease | undefined, memoryBytesMax: number): boolean =>
   memoryBytesMax > (release?.failedMemoryBytesMax ?? Infinity);
+
+/**
+ * Returns the settings with which a backup starts a new group. That group has no release yet, so
+ * that it can switch to any code. The release that saved the backup is recorded as a migration in
+ * slot 0, a slot that never executes.
+ */
+export function toRestoredSettings(settings: GroupSettings): GroupSettings {
+  const previousId = settings.release?.id ?? restoredReleaseOf(settings);
+  if (previousId === undefined) return { ...settings, release: undefined };
+  const migration = { slot: 0, leaderTimeMs: 0, previousId };
+  const release = { number: 1, slot: 0, id: undefined, failedId: undefined, migration };
+  return { ...settings, release };
+}
+
+/** The release that saved a restored backup, if known, until a switch has succeeded. */
+export const restoredReleaseOf = ({ release }: GroupSettings): ReleaseId | undefined =>
+  release?.id === undefined ? release?.migration?.previousId : undefined;
 
 export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): void {
   out.u16(settings.protocolVersion);

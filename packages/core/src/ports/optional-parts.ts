@@ -296,4 +296,6 @@ export interface ReplicatedState {
    * log must start at slot 1, and `storedState` must not be `untrusted`.
    */
   cancelSnapshotWait(): void;
+  /** Calls `Releases.replaceDeleted`, because a restart needs the code as well as the state. */
+  replaceDeletedReleases?(): void;
 }

@@ -51,7 +51,10 @@ export interface SnapshotStore {
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
   /** Returns the snapshot whose partial copy can be resumed, if any, even after a crash. */
   findPartialCopy(): Promise<SnapshotKey | undefined>;
-  /** Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless `list` includes it. */
+  /**
+   * Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless `list` includes it. If
+   * another program has deleted it, also rejects with that code, and drops it from `list`.
+   */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
   /**
    * Deletes the snapshots of slots below `before`, but not that of slot `except`. An open snapshot

@@ -423,6 +423,8 @@ export interface Releases {
    * delete old releases, except for `retained`, which is needed to undo the latest migration.
    */
   store(retained?: ReleaseId): Promise<void>;
+  /** Stores again each release in use that another program has deleted. Never throws. */
+  replaceDeleted?(): void;
   /** Throws RSL_RELEASE_MISSING, or RSL_INCOMPATIBLE with a reason, unless `id` can run. */
   check(id: ReleaseId): void;
   /**
@@ -432,9 +434,13 @@ export interface Releases {
   activate(id: ReleaseId | undefined): void;
   /**
    * Lets release `id` take over the state, at the start of a slot. If that fails, undoes it, keeps
-   * the active release, and returns the reason. It must fail on all replicas or on none.
+   * the active release, and returns the reason. It must fail on all replicas or on none. If
+   * the state comes from a backup, `savedBy` may name the release that saved it.
    */
-  switchTo(id: ReleaseId, context: SlotContext): string | undefined;
+  switchTo(
+    id: ReleaseId,
+    context: SlotContext & { readonly savedBy?: ReleaseId | undefined },
+  ): string | undefined;
   /** The top-level fields that have data, but that the switch just executed has left undeclared. */
   readonly unusedFields?: readonly string[];
   /**

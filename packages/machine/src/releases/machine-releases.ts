@@ -9,6 +9,7 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import type { ActiveRelease } from './active-release.ts';
+import type { AnyDefinition } from '../definition/definition.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { findLimitError, throwIfLimit, withLimitsOf } from '../guards/runtime-limits.ts';
@@ -94,6 +95,10 @@ export class MachineReleases implements Releases {
     return this.#parts.active.copies.store(retained);
   }
 
+  replaceDeleted(): void {
+    this.#parts.active.copies.replaceDeleted?.();
+  }
+
   check(id: ReleaseId): void {
     const { active, tracker } = this.#parts;
     if ((typeof active.load(id).definition.state === 'function') === (tracker !== undefined))
@@ -114,7 +119,7 @@ export class MachineReleases implements Releases {
     changes.onReplaced();
   }
 
-  switchTo(id: ReleaseId, slot: SlotContext): string | undefined {
+  switchTo(id: ReleaseId, slot: Parameters<Releases['switchTo']>[1]): string | undefined {
     const { active, tracker, transactions, work } = this.#parts;
     this.check(id);
     // A machine that has never had work saves no limits, so set them before a migration adds any.
@@ -122,6 +127,10 @@ export class MachineReleases implements Releases {
     const release = active.load(id);
     const { definition } = release;
     this.history.add(`(the switch to release ${id})`, slot.slot);
+    // Earlier versions of RSL ignore `savedBy`, so it must not affect the copies that they can run.
+    const isEarlierCopy = release.kind !== 'imported' && release.hashesSql !== true;
+    const isOwnBackup = slot.savedBy === id && !isEarlierCopy;
+    const previous = active.isChosen ? active.definition : undefined;
     let unusedFields: readonly string[] = [];
     if (this.stateVersion === noState && typeof definition.state === 'function') {
       const initial = createInitialState(definition.state);
@@ -132,7 +141,9 @@ export class MachineReleases implements Releases {
       transactions.hashesStore = release.hashesSql === true;
       const outcome =
         findVersionProblem(definition, this.stateVersion) ??
-        withLimitsOf(release, () => this.#tryMigrate(release, slot));
+        withLimitsOf(release, () =>
+          this.#tryMigrate(release, isOwnBackup ? definition : previous, slot),
+        );
       transactions.hashesStore = this.hashesStore;
       if (typeof outcome === 'string') return outcome;
       ({ unusedFields } = outcome);
@@ -142,15 +153,21 @@ export class MachineReleases implements Releases {
     const keepsBlocks = active.isChosen && active.code.isEarly === true && release.isEarly !== true;
     this.activate(id);
     this.unusedFields = unusedFields;
-    work.onSwitch(keepsBlocks);
+    work.onSwitch(keepsBlocks || isOwnBackup);
     return undefined;
   }
 
-  /** After a failure, nothing has changed, and the result is the reason. */
-  #tryMigrate(release: LoadedRelease, slot: SlotContext): string | { unusedFields: string[] } {
+  /**
+   * `previous` has written the state, if that is known. After a failure, nothing has changed, and
+   * the result is the reason.
+   */
+  #tryMigrate(
+    release: LoadedRelease,
+    previous: AnyDefinition | undefined,
+    slot: SlotContext,
+  ): string | { unusedFields: string[] } {
     const { active, tracker, transactions } = this.#parts;
     const { staged } = transactions;
-    const previous = active.isChosen ? active.definition : undefined;
     let step = '`state()`';
     const onMigration = (version: number): void => {
       step = `migration ${version}`;

@@ -34,7 +34,7 @@ interface MigrationOptions {
 /** The results of `state()` in the two releases of a switch. */
 export interface InitialStates {
   readonly next: object;
-  /** Undefined if the data comes from a backup. */
+  /** Undefined if the data comes from a backup that another release has saved. */
   readonly previous: object | undefined;
 }
 

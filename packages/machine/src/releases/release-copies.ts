@@ -36,6 +36,8 @@ export interface ReleaseCopies {
   onTimeLimit?(error: Error): void;
   /** See `Releases.store`. */
   store(retained?: ReleaseId): Promise<void>;
+  /** See `Releases.replaceDeleted`. */
+  replaceDeleted?(): void;
   /** True if `store` does nothing, so that a later release could not load this one. */
   readonly storesNothing?: boolean;
   readonly watchdog?: MachineWatchdog;

@@ -157,6 +157,22 @@ test('a backup runs migrations that only fit the limit separately, or else none 
   expect([solo.machine.state.log, itemsOf(solo).length]).toEqual([['ran', 'ran'], 9]);
 });
 
+test.each([
+  ['0', { log: [] }, 1],
+  [undefined, { log: [], code: 1 }, 0], // As in a group that an earlier version has restored.
+])('a backup saved by release %s is taken over as %o, with %i blocks', (savedBy, state, count) => {
+  const drop = (s: State) => delete s['code'];
+  const solo = start(release({ state: () => ({ log: [], code: 1 }), commands: { drop, note } }));
+  solo.execute({ name: 'drop' });
+  const { blocklist } = workOf(solo.machine);
+  blocklist.blocks = [
+    { kind: 'call', name: 'note', slot: 1, digests: [], isNarrowed: false, isGuilty: false },
+  ];
+  solo.machine.releases.activate(undefined);
+  solo.machine.releases.switchTo('0', { ...solo.context, savedBy });
+  expect([solo.machine.state, blocklist.blocks.length]).toEqual([state, count]);
+});
+
 describe('a switch that fails', () => {
   const changeAll: Migration = (state, context) => {
     note(state, 'half');

@@ -1,6 +1,6 @@
 /** Keeps the copies of releases (see copy.ts) in `dataDir/releases`, as one JSON file each. */
 import fs from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Logger } from '@rsl/core';
 import { encodeCheckedJson, olderFormatError, parseCheckedJson } from '@rsl/core/protocol';
@@ -132,6 +132,11 @@ export class CopyFiles {
     } catch {
       return false; // The file exists, the other group is gone, or there can be no more links.
     }
+  }
+
+  /** False if the whole data directory is gone, which must not be created again. */
+  isDeleted(id: string): boolean {
+    return !fs.existsSync(this.#fileOf(id)) && fs.existsSync(dirname(this.#directory));
   }
 
   usedAtMs(id: string): number {

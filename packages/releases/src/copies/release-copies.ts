@@ -126,12 +126,8 @@ async function copiesAround(
   let isStored = false;
   const keep = (copy: Copy): void => {
     inUse.set(copy.id, copy);
-    try {
-      // The next start needs this copy, which `store` may have pruned.
-      if (isStored) files?.save(copy);
-    } catch (err) {
-      logger.warn({ release: copy.id, err }, 'failed to keep the copy of a release');
-    }
+    // The next start needs this copy, which `store` may have pruned.
+    if (isStored) trySave(files, copy, logger);
   };
   return {
     own: own.id,
@@ -159,7 +155,31 @@ async function copiesAround(
         if (!all.has(copy.id)) all.set(copy.id, { copy });
       isStored = true;
     },
+    replaceDeleted: () => replaceDeleted(isStored ? files : undefined, inUse.values(), logger),
   };
+}
+
+function trySave(files: CopyFiles | undefined, copy: Copy, logger: Logger): void {
+  try {
+    files?.save(copy);
+  } catch (err) {
+    logger.warn({ release: copy.id, err }, 'failed to keep the copy of a release');
+  }
+}
+
+function replaceDeleted(
+  files: CopyFiles | undefined,
+  copies: Iterable<Copy>,
+  logger: Logger,
+): void {
+  for (const copy of copies) {
+    if (files?.isDeleted(copy.id) !== true) continue;
+    const message =
+      'the copy of a release was deleted; storing it again. Keep cleanup jobs out of the data ' +
+      'directory';
+    logger.warn({ release: copy.id }, message);
+    trySave(files, copy, logger);
+  }
 }
 
 function unmetNeedsError(id: string, needs: readonly string[]): RslError {

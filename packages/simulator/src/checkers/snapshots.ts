@@ -126,7 +126,8 @@ export class SnapshotChecker {
     const { data, id, log } = process;
     if (before <= log.firstSlot) return;
     this.counts.truncations += 1;
-    const covered = Math.max(0, ...data.durableSnapshotSlots);
+    // A fault may delete a snapshot between the node's check of it and the truncation.
+    const covered = Math.max(data.deletedSnapshotSlot, ...data.durableSnapshotSlots);
     check(before <= covered + 1, () => {
       const snapshots = `its durable snapshots end at slot ${covered}`;
       return `replica ${id} truncated its log below ${before}, but ${snapshots}`;

@@ -27,7 +27,7 @@ export class DataLossFaults {
       ['wipe', (victim) => this.wipe(victim)],
       ['storeRollback', (victim) => this.#copyForRollback(victim)],
       ['snapshotCorruption', (victim) => this.#corruptSnapshot(victim)],
-      ['snapshotLoss', (victim) => this.#corruptAllSnapshots(victim)],
+      ['snapshotLoss', (victim) => this.#loseAllSnapshots(victim)],
     ];
     for (const [kind, inject] of faults)
       if (context.shouldInject(kind, this.#random)) inject(context.pickVictim());
@@ -177,12 +177,16 @@ export class DataLossFaults {
       this.#context.crash(victim, 20 + random.nextInt(1_000));
   }
 
-  /** Corrupts all snapshots, so that the node must fetch one from a peer. */
-  #corruptAllSnapshots(victim: SimProcess): void {
+  /**
+   * Corrupts all snapshots and ends the node, which must then fetch one from a peer. Or deletes
+   * them while it runs, so that it must save another.
+   */
+  #loseAllSnapshots(victim: SimProcess): void {
     const { data, id, log } = victim;
     if (log.firstSlot === 1 || !this.#context.lossBudget.mayLoseData(id)) return;
     this.#recordLoss('snapshotLoss', victim);
     data.isSnapshotLossExpected = true;
+    if (victim.node !== undefined && this.#random.chance(30)) return data.deleteSnapshots();
     for (const slot of data.snapshotSlots) data.damageSnapshot(slot, this.#random);
     this.#context.crash(victim, 20 + this.#random.nextInt(1_000));
   }

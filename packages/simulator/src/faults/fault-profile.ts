@@ -41,7 +41,7 @@ export const faultKinds = {
   wipe: 'a replica restarts with empty disks',
   storeRollback: "a replica's disks are restored from an old backup",
   snapshotCorruption: 'one bit of a snapshot is flipped',
-  snapshotLoss: 'all snapshots of a replica with a truncated log are corrupted',
+  snapshotLoss: 'all snapshots of a replica with a truncated log are corrupted or deleted',
   membershipChange: 'members are added, removed, replaced, promoted or demoted',
   replicaLoss: 'a replica and its disks are lost permanently',
   lostTail: 'a replica restarts without the newest records of its log',

@@ -76,6 +76,8 @@ export class DataDirectory {
   #lastDamagedSegment = '';
   /** True if a fault or a divergence may leave no snapshot for the truncated slots. */
   isSnapshotLossExpected = false;
+  /** The newest snapshot that `deleteSnapshots` has deleted, or 0. */
+  deletedSnapshotSlot: Slot = 0;
   /** True if the files were ever replaced with an older copy. */
   wasRolledBack = false;
   onSnapshotUnlinking: (path: string, to: string | undefined) => void = () => {};
@@ -158,6 +160,14 @@ export class DataDirectory {
     this.#flippedSnapshotBits.set(this.#keyOf(slot), bit);
   }
 
+  /** Deletes the snapshots durably, as a cleanup job would. */
+  deleteSnapshots(): void {
+    const slots = this.snapshotSlots;
+    this.deletedSnapshotSlot = Math.max(this.deletedSnapshotSlot, ...slots);
+    for (const slot of slots) this.#snapshotDirectory?.change([nameOfSnapshot(slot), undefined]);
+    this.#snapshotDirectory?.sync();
+  }
+
   repairSnapshot(slot: Slot): void {
     const bit = this.#flippedSnapshotBits.get(this.#keyOf(slot));
     if (bit === undefined) return;
@@ -234,6 +244,7 @@ export class DataDirectory {
     this.#writes = [];
     this.#lastDamagedSegment = log.wasDamaged ? (this.#segmentNames.at(-1) ?? '') : '';
     this.#flippedSnapshotBits.clear();
+    this.deletedSnapshotSlot = 0;
     this.isSnapshotLossExpected = false;
   }
 

@@ -55,7 +55,8 @@ export async function readBackup<T>(
   try {
     const { settings, slot, timeMs } = await new ImageReader(streamContent(reader)).readHeader();
     const { applicationVersion: version, release } = settings;
-    return await use({ slot, timeMs, version, hasRelease: release !== undefined, readState });
+    // Slot 0 stands for a restore, which may have converted the state for another machine.
+    return await use({ slot, timeMs, version, hasRelease: (release?.slot ?? 0) > 0, readState });
   } finally {
     await reader.close();
   }

@@ -45,6 +45,8 @@ export class SnapshotProtocol implements Protocol {
   /** The slot from which a replay can undo a recent migration, if any. */
   #recoverySlot: Slot | undefined;
   #lastTruncateAtMs = -Infinity;
+  /** True while a truncation waits for the answer to `check-snapshots`. */
+  #isCheckPending = false;
   /** Whether the protocol was last told that the state machine is loading a snapshot. */
   #isLoading = false;
   /** The application's pending `fetchNow` call, if any. */
@@ -282,6 +284,7 @@ export class SnapshotProtocol implements Protocol {
       return this.#server.releaseOlderSnapshots(this.#out);
     }
     if (response.kind === 'verified') return this.#onVerified(response.digest, nowMs);
+    if (response.kind === 'snapshots-checked') return this.#onSnapshotsChecked(nowMs);
     if (response.kind === 'hashing') return this.#out.add(response);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
@@ -298,7 +301,7 @@ export class SnapshotProtocol implements Protocol {
     if (response.kind === 'snapshots') {
       this.#recoverySlot = response.recoverySlot;
       this.#fetcher.onPartialCopy(response.partialCopy);
-      this.#truncateLog(nowMs);
+      this.#truncateLog(nowMs, { isListFresh: true });
     }
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
   }
@@ -364,7 +367,13 @@ export class SnapshotProtocol implements Protocol {
     for (const input of this.#bufferedInputs.drain()) this.#deliver(input, nowMs);
   }
 
-  #truncateLog(nowMs: number): void {
+  #onSnapshotsChecked(nowMs: number): void {
+    this.#isCheckPending = false;
+    this.#truncateLog(nowMs, { isListFresh: true });
+  }
+
+  /** Another program may have deleted a snapshot, so an older list is first checked again. */
+  #truncateLog(nowMs: number, { isListFresh = false } = {}): void {
     this.#lastTruncateAtMs = nowMs;
     if (this.#fetcher.isInstalling) return;
     const { executedThrough, firstSlot } = this.#inner.view;
@@ -374,15 +383,21 @@ export class SnapshotProtocol implements Protocol {
     // Once a slot of that replay is gone, the rest is of no use.
     if (firstSlot > (this.#recoverySlot ?? Infinity) + 1) this.#recoverySlot = undefined;
     const before = this.#chooseTruncationPoint({ ...retention, recoverySlot: this.#recoverySlot });
+    if (before > firstSlot && isListFresh) this.#truncateBefore(before, nowMs);
+    else if (before > firstSlot && !this.#isCheckPending) {
+      this.#isCheckPending = true;
+      this.#out.sendToApplication({ kind: 'check-snapshots' });
+    }
+    this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
+  }
+
+  #truncateBefore(before: Slot, nowMs: number): void {
     if (before > (this.#recoverySlot ?? Infinity) + 1) {
       this.#recoverySlot = undefined;
       this.#out.sendToApplication({ kind: 'recovery-point-lost' });
     }
-    if (before > firstSlot) {
-      this.#logSizes.truncateBefore(before);
-      this.#stepInner({ kind: 'truncate', before }, nowMs);
-    }
-    this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
+    this.#logSizes.truncateBefore(before);
+    this.#stepInner({ kind: 'truncate', before }, nowMs);
   }
 
   /**

@@ -117,6 +117,11 @@ export class SavePolicy {
   #isSnapshotMissing = false;
   #isNeededByPeer = false;
   #isSpaceNeeded = false;
+  /**
+   * True from the loss of the newest snapshot until a save succeeds. The log may rely on that
+   * snapshot, so `followersOnly` does not delay its replacement.
+   */
+  isNewestLost = false;
 
   constructor(options: SavePolicyOptions) {
     this.#options = options;
@@ -218,6 +223,7 @@ export class SavePolicy {
 
   get isDue(): boolean {
     if (this.#isPaused) return false;
+    if (this.isNewestLost && this.#isSnapshotMissing) return true;
     if (this.#isSpaceNeeded) return true;
     if (this.#isNeededByPeer) return true;
     if (this.#leavesSavesToFollowers()) return false;

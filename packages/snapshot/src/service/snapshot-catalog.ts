@@ -96,9 +96,11 @@ export class SnapshotCatalog {
     this.#onChanged(this.snapshots);
   }
 
-  /** Call when a snapshot has disappeared although this replica did not delete it. */
-  async onMissing(meta: SnapshotMeta): Promise<void> {
-    this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
+  /** Call when a listed snapshot has disappeared. */
+  async onMissing({ digest, slot }: SnapshotMeta): Promise<void> {
+    // Old snapshots are deleted routinely, so report a missing snapshot only if it is the newest.
+    if (this.snapshots[0]?.digest === digest)
+      this.#logger.error({ slot }, 'snapshot is missing; saving another, unless saves are paused');
     await this.refresh();
     this.#onChanged(this.snapshots);
   }

@@ -240,6 +240,13 @@ export class SnapshotSaver {
     this.saveIfDue();
   }
 
+  /** Ends a suspension, and waits for the save that is due, if it can start. */
+  async finishDueSave(): Promise<void> {
+    this.#isSuspended = false;
+    this.retry();
+    await this.#runningSave;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.suspend();
@@ -256,7 +263,7 @@ export class SnapshotSaver {
     const { appliedMembership, startupMembership, policy, state } = this.#context;
     const { membership, stopSlot } = appliedMembership;
     const isPressing = policy.isSpaceNeeded || policy.isReplayTooLong || policy.isNeededByPeer;
-    const canWait = this.#waiters.length === 0 && !isPressing;
+    const canWait = this.#waiters.length === 0 && !isPressing && !policy.isNewestLost;
     if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
     return startupMembership && membershipAppliesToSave(startupMembership, position)
@@ -330,6 +337,7 @@ export class SnapshotSaver {
   #onSaved(meta: SnapshotMeta, location: string, ms: number): void {
     const { logger, policy, reporter } = this.#context;
     const { bytes, slot } = meta;
+    policy.isNewestLost = false;
     policy.onSnapshotDuration(ms);
     logger.info({ slot, bytes, location, ms: Math.round(ms) }, 'snapshot saved');
     reporter.report({ kind: 'saved', meta, location, ms });

@@ -21,6 +21,7 @@ import { CopyWriter } from './copy-writer.ts';
 import { DivergenceBackup } from './divergence-backup.ts';
 import { DivergenceHandler } from './divergence-handler.ts';
 import { FetchCall } from './fetch-call.ts';
+import { LossDetector } from './loss-detector.ts';
 import { SnapshotAlarms } from './snapshot-alarms.ts';
 import { AppliedMembership } from './applied-membership.ts';
 import { SnapshotCatalog } from './snapshot-catalog.ts';
@@ -72,6 +73,7 @@ interface Components {
   readonly reporter: ProgressReporter;
   readonly alarms: SnapshotAlarms;
   readonly space: SpaceReclaimer;
+  readonly losses: LossDetector;
 }
 
 export class SnapshotService implements SnapshotsService {
@@ -112,7 +114,7 @@ export class SnapshotService implements SnapshotsService {
     firstSlot: Slot,
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
-    const { alarms, catalog, space } = this.#components;
+    const { alarms, catalog, losses, space } = this.#components;
     const { clock } = this.#context;
     const startMs = clock.nowMs();
     const result = await this.#loadUnlessDiverged(firstSlot);
@@ -131,6 +133,7 @@ export class SnapshotService implements SnapshotsService {
     const snapshots = this.#hidesSnapshots ? [] : catalog.snapshots;
     this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot, partialCopy });
     space.onSnapshots();
+    losses.onSnapshots();
     if (result.kind !== 'awaiting-snapshot' && !this.#isWaitOptional) return;
     this.#isAwaitingSnapshot = true;
     return 'awaiting-snapshot';
@@ -255,15 +258,17 @@ export class SnapshotService implements SnapshotsService {
 
   /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
-    return this.#startedComponents()
-      .saver.saveNow()
-      .then((saved) => {
-        // Notify the engine, which manages the free space if the log and snapshots share a disk.
-        // A store that never shares a disk may omit the `footprint` method.
-        const mayShareDisk = this.#store.footprint !== undefined;
-        if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
-        return saved;
-      });
+    const { catalog, losses, replica, saver } = this.#startedComponents();
+    // The saver returns an existing snapshot of the same slot, so make sure that it still exists.
+    const isSaved = catalog.findBySlot(replica.state.executedThrough) !== undefined;
+    const saving = isSaved ? losses.queueCheck().then(() => saver.saveNow()) : saver.saveNow();
+    return saving.then((saved) => {
+      // Notify the engine, which manages the free space if the log and snapshots share a disk.
+      // A store that never shares a disk may omit the `footprint` method.
+      const mayShareDisk = this.#store.footprint !== undefined;
+      if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
+      return saved;
+    });
   }
 
   fetchNow(): Promise<SavedSnapshot | undefined> {
@@ -328,13 +333,21 @@ export class SnapshotService implements SnapshotsService {
       if (!this.#isStartupLoadDone || this.#hidesSnapshots) return;
       this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot: catalog.recoverySlot });
       alarms.onSnapshots(snapshots);
-      this.#startedComponents().space.onSnapshots();
+      space.onSnapshots();
+      losses.onSnapshots();
     });
     const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
     const respond = (response: SnapshotResponse): void => this.#sendToEngine(response);
     const hasher = new StateHasher({ state, options, clock, logger, respond });
     const space = this.#createSpaceReclaimer(catalog, divergence);
     const saver = this.#createSaver({ alarms, replica, catalog, divergence, reporter, space });
+    const losses = new LossDetector({
+      catalog,
+      clock,
+      enqueue: (task) => this.#enqueue(task),
+      onLost: (meta, corruption) => this.#onSnapshotLost(meta, corruption),
+      onChecked: () => state.replaceDeletedReleases?.(),
+    });
     const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter, this.#context);
@@ -350,6 +363,7 @@ export class SnapshotService implements SnapshotsService {
       reporter,
       alarms,
       space,
+      losses,
     };
   }
 
@@ -433,7 +447,9 @@ export class SnapshotService implements SnapshotsService {
         return saver.saveIfDue();
       case 'no-source': {
         const { neededSlot } = request;
-        const message = 'no peer is serving the needed snapshot; check the other replicas';
+        const message =
+          'no peer is serving the needed snapshot; check the other replicas, and run `rsl ' +
+          'snapshot save` on one that serves. If none serves, see docs/guide/backup.md';
         this.#context.logger.warn({ neededSlot }, message);
         reporter.report({ kind: 'no-source', neededSlot });
         return this.#replayLogIfPossible(request.arePeersInDoubt === true);
@@ -465,8 +481,11 @@ export class SnapshotService implements SnapshotsService {
   }
 
   async #handleQueued(request: Exclude<SnapshotRequest, ImmediateRequest>): Promise<void> {
-    const { copyWriter, readers } = this.#startedComponents();
+    const { copyWriter, losses, readers } = this.#startedComponents();
     switch (request.kind) {
+      case 'check-snapshots':
+        await losses.checkNow();
+        return this.#sendToEngine({ kind: 'snapshots-checked' });
       case 'read':
         return this.#read(request);
       case 'release':
@@ -497,7 +516,7 @@ export class SnapshotService implements SnapshotsService {
 
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
-    const { divergence, readers } = this.#startedComponents();
+    const { catalog, divergence, losses, readers } = this.#startedComponents();
     // Serve no snapshots while the state may be wrong. A peer that loaded a wrong state would agree
     // with this replica's digests, and together they could outvote a correct member.
     const refusal = divergence.error?.code;
@@ -511,7 +530,11 @@ export class SnapshotService implements SnapshotsService {
       const isGone = errorCodeOf(error) === 'RSL_SNAPSHOT_GONE';
       if (meta === undefined || !(isGone || isCorrupt(error))) return;
       await readers.release(digest);
-      await this.#onSnapshotLost(meta, isGone ? undefined : toError(error));
+      const wasListed = catalog.findByDigest(digest) !== undefined;
+      // The other snapshots may be lost too. The check does not find corrupt content.
+      await losses.checkNow();
+      const isHandled = wasListed && catalog.findByDigest(digest) === undefined;
+      if (!isGone && !isHandled) await this.#onSnapshotLost(meta, toError(error));
     }
   }
 
@@ -520,9 +543,9 @@ export class SnapshotService implements SnapshotsService {
     const { catalog } = this.#startedComponents();
     const isNewest = catalog.snapshots[0]?.digest === meta.digest;
     if (corruption !== undefined) await catalog.quarantine(meta, corruption);
-    // Old snapshots are deleted routinely, so report a missing snapshot only if it is the newest.
-    else if (isNewest) await catalog.onMissing(meta);
+    else await catalog.onMissing(meta);
     if (!isNewest) return;
+    this.#policy.isNewestLost = true;
     this.#policy.markSnapshotMissing();
     this.#startedComponents().saver.saveIfDue();
   }
@@ -566,13 +589,31 @@ export class SnapshotService implements SnapshotsService {
     saver.resume();
   }
 
+  /** The state in memory may be the last copy, so save it before it is given up. */
+  async #replaceLostFiles(): Promise<void> {
+    const { losses, replica, saver } = this.#startedComponents();
+    await this.#queue;
+    await saver.suspend(); // The end of an install resumes the saver.
+    replica.state.replaceDeletedReleases?.();
+    await losses.checkNow();
+    if (!this.#policy.isNewestLost) return;
+    this.#policy.setPaused(false);
+    await saver.finishDueSave();
+  }
+
   async #close(failure: RslError | undefined): Promise<void> {
     const { logger } = this.#context;
     const components = this.#components;
     components?.alarms.close();
+    components?.losses.close();
     this.#fetchCall.close();
     try {
-      await Promise.all([components?.saver.close(), components?.hasher.suspend()]);
+      await Promise.all([components?.saver.suspend(), components?.hasher.suspend()]);
+      try {
+        if (failure === undefined && this.#isStartupLoadDone) await this.#replaceLostFiles();
+      } finally {
+        await components?.saver.close();
+      }
       await components?.space.close();
       await this.#queue;
       if (failure?.code === 'RSL_DIVERGED') await components?.catalog.quarantineAll(failure);

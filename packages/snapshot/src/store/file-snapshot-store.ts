@@ -6,6 +6,7 @@ import path from 'node:path';
 import {
   type Factory,
   InvalidOptionError,
+  isRslError,
   RslError,
   type Slot,
   SnapshotCorruptError,
@@ -85,6 +86,7 @@ export class FileSnapshotStore implements SnapshotStore {
   #copyWriter: SnapshotWriter | 'opening' | undefined;
   #draftCount = 0; // Used to name each save's temporary file (draft).
   #lock: DirectoryLock | undefined;
+  #recreation: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(
@@ -222,9 +224,10 @@ export class FileSnapshotStore implements SnapshotStore {
     const filePath = committedPath(this.#directory, slot);
     this.#pendingOpens += 1;
     const opening = withStorageErrors(filePath, async () => {
-      const file = await this.#files.open(filePath, 'read');
+      const file = await this.#openCommitted(slot);
       try {
-        return this.#createReader(filePath, file, await this.#readInfo(filePath, file), meta);
+        const info = await this.#readInfo(filePath, file).catch(ignoreForeignFile);
+        return this.#createReader(filePath, file, info, meta);
       } catch (error) {
         await file.close();
         throw error;
@@ -233,14 +236,34 @@ export class FileSnapshotStore implements SnapshotStore {
     return this.#track(opening).finally(() => (this.#pendingOpens -= 1));
   }
 
+  /** Forgets a snapshot whose file has disappeared, and rejects with RSL_SNAPSHOT_GONE. */
+  async #openCommitted(slot: Slot): Promise<OpenFile> {
+    const [file, meta] = [committedPath(this.#directory, slot), this.#committed.get(slot)];
+    try {
+      return await this.#files.open(file, 'read');
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+      // This store may itself have deleted or replaced the snapshot meanwhile.
+      if (this.#committed.get(slot) === meta) {
+        this.#committed.delete(slot);
+        const message = 'a snapshot file was deleted; keep cleanup jobs out of its directory';
+        this.#context.logger.warn({ file }, message);
+      }
+      throw snapshotGoneError({ slot });
+    }
+  }
+
   /** Creates a reader. Checks the digest again, in case the file changed after the store opened. */
   #createReader(
     filePath: string,
     file: OpenFile,
     info: SnapshotFileInfo | undefined,
-    { digest }: SnapshotMeta,
+    { digest, slot }: SnapshotMeta,
   ): FileSnapshotReader {
     if (info?.meta.digest !== digest) {
+      // A save of the same slot replaces the file just before it is listed.
+      if (info !== undefined && this.#saveWriter !== undefined && this.#writtenSlots.save === slot)
+        throw snapshotGoneError({ slot });
       throw new SnapshotCorruptError(
         filePath,
         0,
@@ -397,12 +420,32 @@ export class FileSnapshotStore implements SnapshotStore {
     options: SnapshotWriterOptions,
     shouldResume: () => Promise<boolean>,
   ): Promise<SnapshotWriter> {
+    const open = async () => FileSnapshotWriter.open(options, await shouldResume());
     try {
-      return await FileSnapshotWriter.open(options, await shouldResume());
+      return await open().catch(async (error: Error) => {
+        if (!isMissing(error.cause)) throw error;
+        this.#recreation ??= this.#track(this.#recreateDirectory());
+        await this.#recreation.finally(() => (this.#recreation = undefined));
+        return open();
+      });
     } catch (error) {
       options.onClosed();
       throw error;
     }
+  }
+
+  /** Creates and locks a deleted directory again. Fails if its parent has been deleted too. */
+  #recreateDirectory(): Promise<void> {
+    const [directory, files] = [this.#directory, this.#files];
+    return withStorageErrors(directory, async () => {
+      this.#assertOpen();
+      await files.volumeOf(path.dirname(path.resolve(directory)));
+      await this.#lock?.release();
+      this.#lock = undefined;
+      await files.makeDirectory(directory);
+      if (this.#options.locksDirectory) this.#lock = await files.lock(directory);
+      this.#context.logger.warn({ directory }, 'created the deleted snapshot directory again');
+    });
   }
 
   /** Deletes all partial copies except `file`, and returns whether `file` exists. */
@@ -427,6 +470,15 @@ export class FileSnapshotStore implements SnapshotStore {
   #assertOpen(): void {
     if (this.#isClosed) throw new InvalidOptionError('store', 'the snapshot store is closed');
   }
+}
+
+const isMissing = (error: unknown): boolean =>
+  (error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT';
+
+/** A file of another group or format, in place of a committed snapshot, counts as corrupt. */
+function ignoreForeignFile(error: unknown): undefined {
+  if (isRslError(error, 'RSL_WRONG_STORE') || isRslError(error, 'RSL_INCOMPATIBLE')) return;
+  throw error;
 }
 
 const busyError = (method: string): InvalidOptionError =>

@@ -104,6 +104,8 @@ export class FakeSnapshotService {
       case 'verify-newest':
       case 'fetch-ended':
         return;
+      case 'check-snapshots':
+        return this.#respond({ kind: 'snapshots-checked' });
       case 'read':
         return this.#read(request);
       case 'release':

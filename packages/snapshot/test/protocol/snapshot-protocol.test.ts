@@ -288,6 +288,7 @@ test('retains the log after a snapshot that a peer is copying until the pin expi
   expect(fixture.inner.firstSlot).toBe(101);
   fixture.nowMs = 61_000;
   fixture.step({ kind: 'tick' });
+  fixture.respond({ kind: 'snapshots-checked' });
   expect(fixture.inner.firstSlot).toBe(401);
 });
 
@@ -298,7 +299,21 @@ test('truncates the log as soon as the peer that copied a snapshot is done', () 
   fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
   fixture.respond({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
   fixture.receive(1, { kind: 'done', digest: meta.digest });
+  fixture.respond({ kind: 'snapshots-checked' });
   expect(fixture.inner.firstSlot).toBe(401);
+});
+
+test('does not truncate the log for a snapshot that was deleted after it was reported', () => {
+  const fixture = new Fixture({ retainSlots: 0, spareSnapshots: 0 }, 500);
+  fixture.inner.firstSlot = 1;
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
+  fixture.respond({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
+  fixture.receive(1, { kind: 'done', digest: meta.digest });
+  expect(fixture.requests.at(-1)).toEqual({ kind: 'check-snapshots' });
+  fixture.respond({ kind: 'snapshots', snapshots: [] });
+  fixture.respond({ kind: 'snapshots-checked' });
+  expect(fixture.inner.firstSlot).toBe(101);
 });
 
 /** Starts to copy `meta` from replica 1. A tick of 100 ms learns up to 50 slots after `meta`. */

@@ -132,6 +132,7 @@ test('gives up a pin only when room is critical and the newest snapshot is verif
   expect(truncatedBefore() ?? 0).toBeLessThanOrEqual(81);
   fixture.respond({ kind: 'verified', digest: metaOf(90).digest });
   expect(fixture.last('release')).toEqual({ kind: 'release', digest });
+  fixture.respond({ kind: 'snapshots-checked' });
   expect(truncatedBefore()).toBe(91);
 });
 

@@ -1,0 +1,64 @@
+/** Tests that a restore, or a file deleted while a node runs, leaves the state as it was. */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { restoreBackup } from '@rsl/node';
+import { expect, test } from 'vitest';
+
+const source = (fields: string, module = 'module: import.meta.url,'): string => `
+import { defineMachine } from '@rsl/node';
+export const machine = defineMachine({
+  ${module}
+  state: () => ({ setupCode: 'first-run', ${fields} }),
+  commands: { run: (state) => delete state.setupCode },
+  queries: { read: (state) => state },
+});`;
+
+async function backUpAfterDeletion(code: string) {
+  const app = new TestApp();
+  const { machine } = await app.deploy(code);
+  const node = await app.startMachine(machine);
+  await node.commands.run();
+  const { location } = await node.backup(join(app.folder, 'backup'));
+  await node.close();
+  return { app, backup: location, machine };
+}
+
+test.each([
+  ['with', undefined],
+  ['without', ''],
+])('a deleted field stays deleted in a restored machine %s a module', async (_, module) => {
+  const { app, backup, machine } = await backUpAfterDeletion(source('admins: []', module));
+  // The second member of a new group may be restored from the first one's snapshot.
+  const first = await restoreBackup({ backup, dataDir: join(app.folder, 'first') });
+  const dataDir = join(app.folder, 'second');
+  const second = await restoreBackup({ backup: first.location, dataDir });
+  expect(second.initialState).toEqual(first.initialState);
+  for (let starts = 0; starts < 2; starts += 1) {
+    const node = await app.startMachine(machine, { dataDir });
+    expect(await node.queries.read()).toEqual({ admins: [] });
+    await node.close();
+  }
+});
+
+test('a restore for new code adds the new fields', async () => {
+  const { app, backup } = await backUpAfterDeletion(source('admins: []'));
+  const dataDir = join(app.folder, 'restored');
+  await restoreBackup({ backup, dataDir });
+  const { machine } = await app.deploy(source('admins: [], limit: 3'));
+  const node = await app.startMachine(machine, { dataDir });
+  expect(await node.queries.read()).toMatchObject({ admins: [], limit: 3 });
+});
+
+test('a deploy works after the releases and snapshots of a running node were deleted', async () => {
+  const app = new TestApp();
+  const node = await app.start(machineSource('1'));
+  await node.commands.run();
+  await node.snapshots.saveNow();
+  for (const name of ['releases', 'snapshots'])
+    fs.rmSync(join(app.dataDir, name), { recursive: true });
+  await node.backup(join(app.folder, 'backup'));
+  fs.rmSync(join(app.dataDir, 'releases'), { recursive: true });
+  await node.close();
+  expect((await app.runOnce(machineSource('2'))).values).toEqual([1, 2]);
+});
