@@ -126,7 +126,7 @@ export class FileLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { created, options, pool, diskMonitor } = this.#components;
+    const { created, descriptorWaiter, options, pool, diskMonitor } = this.#components;
     diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     const { store, bytesUsed, position, acceptor } = this.#state;
     const { firstSlot, lastSlot, damaged, lostTail } = acceptor;
@@ -136,7 +136,7 @@ export class FileLogStore implements LogStore {
       firstSlot,
       lastSlot,
       bytesUsed: bytesUsed + pool.spareBytes,
-      bytesFree: pool.bytesFree,
+      bytesFree: descriptorWaiter.isDiskFull ? 0 : pool.bytesFree,
       damaged,
       lostTail,
       position,

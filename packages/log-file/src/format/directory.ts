@@ -13,7 +13,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { CorruptionError, type ReplicaId, RslError, type StoreId } from '@rsl/core';
 import { encodeCheckedJson, type OpenContext, parseCheckedJson } from '@rsl/core/protocol';
-import { isStoreId } from '@rsl/storage';
+import { isOutOfSpace, isStoreId } from '@rsl/storage';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
 import { sharedIdentity } from './shared-record.ts';
@@ -74,8 +74,7 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
     files.remove(testFile);
   } catch (cause) {
     // Ignore a full disk. An existing log can still be opened, because its files are preallocated.
-    const { code } = cause as NodeJS.ErrnoException;
-    if (!isDiskFullCode(code)) throw toStorageError(directory, cause);
+    if (!isOutOfSpace(cause)) throw toStorageError(directory, cause);
   }
 }
 
@@ -110,7 +109,7 @@ export function replaceFile(files: FileSystem, file: string, bytes: Uint8Array):
 export function toStorageError(directory: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
-  if (isDiskFullCode(code)) {
+  if (isOutOfSpace(cause)) {
     const text = `${directory}: the disk is full; free up space, then restart`;
     return new RslError('RSL_STORAGE_FULL', text, { cause });
   }
@@ -127,9 +126,6 @@ export function toStorageError(directory: string, cause: unknown): unknown {
   const text = advice[code] ?? "check the disk, and the directory's path, owner and mode";
   return new RslError('RSL_STORAGE_UNUSABLE', `${directory}: ${text} (${message})`, { cause });
 }
-
-export const isDiskFullCode = (code: string | undefined): boolean =>
-  code === 'ENOSPC' || code === 'EDQUOT';
 
 export type { StoreIdentity };
 

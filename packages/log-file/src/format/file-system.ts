@@ -105,8 +105,8 @@ interface PreallocateTask {
 /** A file operation other than an append. */
 export type FileTask = FileOperation & {
   /**
-   * True if an earlier attempt ran out of file descriptors. That attempt may have renamed the file
-   * already, and failed only to sync the directory.
+   * True if an earlier attempt ran out of file descriptors or disk space. That attempt may have
+   * renamed the file already, without syncing the directory.
    */
   readonly isRetry?: boolean;
 };

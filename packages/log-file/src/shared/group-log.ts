@@ -219,8 +219,19 @@ export class GroupLog implements LogStore {
     return this.#closing;
   }
 
-  /** Waits for pending appends and probes, and makes any pending truncation durable. */
+  /** Does not wait for a full disk. The group then cannot be reopened until its writes end. */
   async #close(): Promise<void> {
+    let stopListening = (): void => {};
+    await new Promise<void>((resolve, reject) => {
+      stopListening = this.#storage.descriptorWaiter.onDiskFull(resolve);
+      this.#finishWrites().then(resolve, reject);
+    });
+    stopListening();
+    await this.#deps.release();
+  }
+
+  /** Waits for pending appends and probes, and makes any pending truncation durable. */
+  async #finishWrites(): Promise<void> {
     const owner = this.#owner;
     try {
       await this.#storage.appendAsync(emptyAppend);
@@ -233,6 +244,5 @@ export class GroupLog implements LogStore {
     }
     await this.#probing;
     this.#storage.releaseGroup(owner);
-    await this.#deps.release();
   }
 }

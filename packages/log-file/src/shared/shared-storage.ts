@@ -103,6 +103,8 @@ export class SharedStorage {
   /** Marks the group's log as open and returns its owner, which is created durably on first use. */
   async acquireGroup(context: OpenContext): Promise<{ owner: RecordOwner; created: boolean }> {
     const { group, self } = context;
+    // A new group needs a write, and a closed one counts as open until its last write has ended.
+    if (this.#openGroups.has(group) || !this.state.ownerOf(group)) this.#checkDiskIsNotFull();
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
     this.#openGroups.add(group);
     try {
@@ -121,6 +123,7 @@ export class SharedStorage {
    * for compaction. Returns false if the log has no such group.
    */
   async deleteGroup(group: string): Promise<boolean> {
+    if (this.state.ownerOf(group) !== undefined) this.#checkDiskIsNotFull();
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
     const owner = this.state.ownerOf(group);
     if (owner === undefined) return false;
@@ -206,6 +209,7 @@ export class SharedStorage {
     diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
+    if (this.descriptorWaiter.isDiskFull) return 0;
     return Math.max(0, pool.bytesFree - this.#compactionBytes);
   }
 
@@ -308,6 +312,10 @@ export class SharedStorage {
     const records = entries.map(({ entry }): FileRecord => ({ kind: 'owner', owner: entry }));
     const ids = entries.map(({ id }) => id);
     return this.appendAsync(buildWriteGroup(records, ids));
+  }
+
+  #checkDiskIsNotFull(): void {
+    if (this.descriptorWaiter.isDiskFull) throw this.#fullError('a write is waiting for space');
   }
 
   #fullError(reason: string): RslError {

@@ -117,6 +117,7 @@ export class Appender {
       context.onReclaimed();
     });
     this.#space = new SegmentSpace(context.catalog, context.pool, this.#reclaimer);
+    context.descriptorWaiter.onDiskFull(() => context.pool.giveUpSpare());
     this.#markers.schedule();
   }
 
@@ -346,7 +347,20 @@ export class Appender {
     this.#inFlight = batch;
     this.#filling.reset(batch.segment, batch.start + length);
     this.#context.writer.write(batch.index, length, this.#rotator.fd, batch.start, (error) =>
-      error === undefined ? this.#onWritten(batch) : this.fail(writeFailedError(batch, error)),
+      error === undefined ? this.#onWritten(batch) : this.#onWriteFailed(batch, length, error),
+    );
+  }
+
+  /**
+   * On a copy-on-write volume, even an overwrite can fail for lack of space. Then repeats the whole
+   * write from the buffer, because the kernel may have dropped any part of it.
+   */
+  #onWriteFailed(batch: WriteBuffer, length: number, failure: Error): void {
+    const { descriptorWaiter, writer } = this.#context;
+    descriptorWaiter.repeatWhileFull(
+      failure,
+      (done) => writer.write(batch.index, length, this.#rotator.fd, batch.start, done),
+      (error) => (error ? this.fail(writeFailedError(batch, error)) : this.#onWritten(batch)),
     );
   }
 

@@ -5,9 +5,8 @@
  */
 import fs from 'node:fs';
 import type { Clock, Logger, RslError, StoreId } from '@rsl/core';
-import { statFileId } from '@rsl/storage';
+import { isOutOfSpace, statFileId } from '@rsl/storage';
 import { writeDurably } from '@rsl/platform';
-import { isDiskFullCode } from '../format/directory.ts';
 import type { EndMarker, StoredEndMarker } from '../format/end-marker.ts';
 import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-marker.ts';
 import { type FileSystem, isDescriptorShortage } from '../format/file-system.ts';
@@ -145,7 +144,7 @@ export class EndMarkerWriter {
       this.#hasWarned = true;
       // Try again later if disk space or file descriptors have run out, or if a program on Windows
       // has the file open. Any other error is fatal.
-      if (isDiskFullCode(code) || isDescriptorShortage(error) || code === 'EBUSY')
+      if (isOutOfSpace(error) || isDescriptorShortage(error) || code === 'EBUSY')
         return error as Error;
       this.#isStopped = true;
       onFailed(fileOperationError(directory, error as Error));

@@ -1,6 +1,6 @@
-/** Errors of the write path. A failed write is never retried, so most of these stop the log. */
+/** Errors of the write path. Most of these stop the log. */
 import { OverloadedError, RslError } from '@rsl/core';
-import { isDiskFullCode } from '../format/directory.ts';
+import { isOutOfSpace } from '@rsl/storage';
 import { isDescriptorShortage } from '../format/file-system.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
@@ -11,7 +11,8 @@ export const diskFullAdvice =
   "free up disk space, raise storeBytesMax, or save a snapshot; never delete the log's files";
 
 function logStoppedError(problem: string, cause: Error): RslError {
-  const advice = 'the log has stopped; repair the disk, then restart';
+  const remedy = isOutOfSpace(cause) ? 'the disk is full; free up space' : 'repair the disk';
+  const advice = `the log has stopped; ${remedy}, then restart`;
   return new RslError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 
@@ -32,7 +33,7 @@ export function diskFullError(directory: string, cause: Error): RslError {
 
 /** A probe stores nothing, so a lack of space or of file descriptors does not stop the log. */
 export function probeError(file: string, cause: NodeJS.ErrnoException): RslError {
-  const isTemporary = isDiskFullCode(cause.code) || isDescriptorShortage(cause);
+  const isTemporary = isOutOfSpace(cause) || isDescriptorShortage(cause);
   if (!isTemporary) return fileOperationError(file, cause);
   const problem = `${file}: cannot overwrite a block (${cause.message})`;
   return new RslError('RSL_STORAGE_FULL', `${problem}; free up disk space or descriptors`, {

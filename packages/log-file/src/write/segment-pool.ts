@@ -9,7 +9,8 @@
  */
 import type { Logger } from '@rsl/core';
 import { realTimers } from '@rsl/core/protocol';
-import { isDiskFullCode, tempFile, spareFile } from '../format/directory.ts';
+import { isOutOfSpace } from '@rsl/storage';
+import { tempFile, spareFile } from '../format/directory.ts';
 import type { Segment } from '../read/segment.ts';
 import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import { blockBytes } from '../format/record.ts';
@@ -171,6 +172,11 @@ export class SegmentPool {
     this.adjustSpares();
   }
 
+  /** Deletes a spare, because on a copy-on-write volume its space is of no use to a write. */
+  giveUpSpare(): void {
+    if (this.hasSpare && !this.#isDeletingSpare) this.#deleteSpare(() => {});
+  }
+
   get #keepsExtraSpares(): boolean {
     return this.#releasesThrough === undefined;
   }
@@ -216,7 +222,7 @@ export class SegmentPool {
       const couldFit = bytesMin <= allocatableBytes() + this.spareBytes;
       // The queued appends will go to the new segment or be rejected, so they use no space here.
       const canDelete = this.#canDeleteSpare(this.#options.segmentUnwrittenBytes());
-      if (isDiskFullCode(error?.code) && couldFit && canDelete) this.#deleteSpare(retry);
+      if (isOutOfSpace(error) && couldFit && canDelete) this.#deleteSpare(retry);
       else done(error, spare);
     });
   }

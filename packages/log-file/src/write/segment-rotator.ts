@@ -1,9 +1,9 @@
 /** Holds the descriptor of the log file (*segment*) being written, and rotates to the next file. */
 import fs from 'node:fs';
 import type { Random, RslError } from '@rsl/core';
-import { roundUp, unknownFileId } from '@rsl/storage';
+import { isOutOfSpace, roundUp, unknownFileId } from '@rsl/storage';
 import { retryIfOpenSync } from '@rsl/platform';
-import { isDiskFullCode, segmentFile } from '../format/directory.ts';
+import { segmentFile } from '../format/directory.ts';
 import type { DescriptorWaiter } from './descriptor-waiter.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileSystem } from '../format/file-system.ts';
@@ -85,7 +85,7 @@ export class SegmentRotator {
       if (spare !== undefined)
         return this.#activate(spare.file, { ...header, size: spare.bytes }, carryOver, callbacks);
       const cause: NodeJS.ErrnoException = error ?? new Error('no spare file is available');
-      if (isDiskFullCode(cause.code)) callbacks.onDiskFull(diskFullError(directory, cause));
+      if (isOutOfSpace(cause)) callbacks.onDiskFull(diskFullError(directory, cause));
       else callbacks.onFailed(fileOperationError(directory, cause));
     });
   }

@@ -5,14 +5,8 @@
  */
 import type { RslError, StoreId } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
-import { generateStoreId } from '@rsl/storage';
-import {
-  createIdentity,
-  tempFile,
-  encodeIdentity,
-  identityFile,
-  isDiskFullCode,
-} from '../format/directory.ts';
+import { generateStoreId, isOutOfSpace } from '@rsl/storage';
+import { createIdentity, tempFile, encodeIdentity, identityFile } from '../format/directory.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileTask } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -61,7 +55,7 @@ export function runStoreIdChange(
       writer.run(rename, (cause) =>
         cause === undefined ? onChanged() : onFailed(fileOperationError(directory, cause)),
       );
-    } else if (isDiskFullCode(error.code)) onDiskFull(diskFullError(directory, error));
+    } else if (isOutOfSpace(error)) onDiskFull(diskFullError(directory, error));
     else onFailed(fileOperationError(directory, error));
   });
 }

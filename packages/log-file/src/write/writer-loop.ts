@@ -174,8 +174,8 @@ export class WriterLoop {
     try {
       if (!work()) return false;
     } catch (error) {
-      const { message, code } = error as NodeJS.ErrnoException;
-      failure = { message, code };
+      const { message, code, errno, syscall } = error as NodeJS.ErrnoException;
+      failure = { message, code, errno, syscall };
       // The cause may be a full disk or an exceeded quota, so free the deleted files' space now.
       this.#deleter.freeNow(allBytes);
     } finally {

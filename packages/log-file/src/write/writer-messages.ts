@@ -36,6 +36,8 @@ export type WriterRequest =
 export interface WriterFailure {
   readonly message: string;
   readonly code: string | undefined;
+  readonly errno: number | undefined;
+  readonly syscall: string | undefined;
 }
 
 /** Reports that the current write, or the oldest queued `FileTask`, has finished. */

@@ -216,7 +216,7 @@ export class ThreadWriter implements Writer {
 
   #onResponse(response: WriterResponse): void {
     const { failure } = response;
-    const error = failure && Object.assign(new Error(failure.message), { code: failure.code });
+    const error = failure && Object.assign(new Error(failure.message), failure);
     const done = response.kind === 'write' ? this.#onWritten : this.#taskCallbacks.shift();
     if (response.kind === 'write') this.#onWritten = undefined;
     if (this.#onWritten === undefined && this.#taskCallbacks.length === 0) this.#port.unref();

@@ -220,43 +220,6 @@ describe('a full disk (S5)', () => {
     await reopened.log.close();
   });
 
-  test('stops the log on ENOSPC inside preallocated space (S4)', async () => {
-    const real = createFileSystem('none');
-    let failing = false;
-    const { log } = await openAndRecover(createTempDirectory(), options, {
-      ...real,
-      write(fd, bytes, position) {
-        if (failing) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
-        real.write(fd, bytes, position);
-      },
-    });
-    await append(log, [vote(1)]);
-    failing = true;
-    const failure = await append(log, [vote(2)]).catch((error: unknown) => error);
-    expect(failure).toMatchObject({ code: 'RSL_STORAGE_FAILED' });
-    failing = false;
-    await expect(append(log, [vote(3)])).rejects.toBe(failure);
-    await log.close();
-  });
-
-  test('stops the log if renaming a new segment fails, even with ENOSPC', async () => {
-    // The rename may or may not have taken effect, so continuing would be unsafe.
-    const real = createFileSystem('none');
-    const { log } = await openAndRecover(createTempDirectory(), options, {
-      ...real,
-      rename(from, to) {
-        real.rename(from, to);
-        if (to.endsWith('2.log')) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
-      },
-    });
-    const results = await Promise.allSettled(
-      range(1, 12).map((slot) => append(log, [vote(slot, 1, 9_000)])),
-    );
-    expect(results.at(-1)).toMatchObject({ reason: { code: 'RSL_STORAGE_FAILED' } });
-    await expect(append(log, [])).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
-    await log.close();
-  });
-
   test('deletes a draft that could not be completed', async () => {
     const real = createFileSystem('none');
     let failing = false;

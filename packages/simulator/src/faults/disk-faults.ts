@@ -192,8 +192,6 @@ export class DiskFaults {
     victim.expectedStartErrorCodes.add('RSL_STORAGE_FULL').add('RSL_STORAGE_UNUSABLE');
     disk.capacityBytes = disk.usedBytes + reserveBytes + slackBytes;
     disk.isCopyOnWrite = random.chance(20);
-    // An overwrite that fails may have been torn, so the log cannot continue after it.
-    if (disk.isCopyOnWrite) victim.expectedErrorCodes.add('RSL_STORAGE_FAILED');
     world.schedule(100 + random.nextInt(5_000), () => disk.resetCapacity());
   }
 }
