@@ -90,8 +90,8 @@ export class FileLogStore implements LogStore {
     requires(isRange, 'file-8: a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
     // The read is retried if no file descriptor is free.
-    const { descriptorWaiter, directory } = this.#components;
-    return descriptorWaiter
+    const { shortageWaiter, directory } = this.#components;
+    return shortageWaiter
       .run(() => this.#reader.read(from, to, bytesMax))
       .catch((error: unknown) => {
         throw toStorageError(directory, error);
@@ -126,7 +126,7 @@ export class FileLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { created, descriptorWaiter, options, pool, diskMonitor } = this.#components;
+    const { created, shortageWaiter, options, pool, diskMonitor } = this.#components;
     diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     const { store, bytesUsed, position, acceptor } = this.#state;
     const { firstSlot, lastSlot, damaged, lostTail } = acceptor;
@@ -136,7 +136,7 @@ export class FileLogStore implements LogStore {
       firstSlot,
       lastSlot,
       bytesUsed: bytesUsed + pool.spareBytes,
-      bytesFree: descriptorWaiter.isDiskFull ? 0 : pool.bytesFree,
+      bytesFree: shortageWaiter.isDiskFull ? 0 : pool.bytesFree,
       damaged,
       lostTail,
       position,
@@ -160,7 +160,7 @@ export class FileLogStore implements LogStore {
 
   async #close(): Promise<void> {
     const { appender, lock } = this.#components;
-    this.#components.descriptorWaiter.stop();
+    this.#components.shortageWaiter.stop();
     await appender.drain();
     try {
       await closeLogComponents(this.#components);

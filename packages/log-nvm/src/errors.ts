@@ -11,7 +11,9 @@ export function commitFailedError(path: string, status: NativeStatus): RslError 
     failed: 'the device failed to persist a commit',
   };
   const problem = problems[status] ?? `a commit was rejected (${status})`;
-  const advice = 'the log has stopped; repair the device, then restart';
+  // On a copy-on-write volume, an overwrite needs space, and its failure looks like a bad page.
+  const advice =
+    'the log has stopped; free up space if the disk is full, else repair it; then restart';
   return new RslError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 

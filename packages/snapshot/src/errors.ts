@@ -1,5 +1,6 @@
 /** Converts file system errors and unknown thrown values to the library's error types. */
 import { InvalidOptionError, RslError } from '@rsl/core';
+import { isOutOfSpace } from '@rsl/storage';
 import { toAccessError } from '@rsl/storage/data-files';
 
 /** Wraps a failed system call in an RslError. Returns any other error unchanged. */
@@ -7,7 +8,7 @@ export function toStorageError(file: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
   // RSL_ codes come from this library and ERR_ codes from Node itself, not from a system call.
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
-  if (code === 'ENOSPC' || code === 'EDQUOT') {
+  if (isOutOfSpace(cause)) {
     const problem = `${file}: the disk is full; existing snapshots are intact`;
     return new RslError('RSL_STORAGE_FULL', problem, { cause });
   }

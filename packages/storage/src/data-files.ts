@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { RslError } from '@rsl/core';
 import { syncDirectorySync } from '@rsl/platform';
+import { isOutOfSpace } from './out-of-space.ts';
 
 /** Creates `directory` and its missing parents durably. The path must be absolute. */
 export function createDirectory(directory: string): void {
@@ -19,7 +20,10 @@ export function withStorageErrors<T>(action: string, work: () => T): T {
   } catch (cause) {
     const denied = toAccessError(cause);
     if (denied !== undefined) throw denied;
-    const message = `cannot ${action} (${String(cause)}); check the directory and the disk`;
+    const advice = isOutOfSpace(cause)
+      ? 'the disk is full; free up space, then restart'
+      : 'check the directory and the disk';
+    const message = `cannot ${action} (${String(cause)}); ${advice}`;
     throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
   }
 }

@@ -25,7 +25,7 @@ import {
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { SegmentReader } from '../read/segment-reader.ts';
-import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
+import type { ShortageWaiter } from '../write/shortage-waiter.ts';
 import { recordBytesOf, recordKeyOf, type RecordOwner } from './record-owner.ts';
 import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
 import type { SharedLogState } from './shared-log-state.ts';
@@ -39,7 +39,7 @@ export interface CompactorContext {
   readonly state: SharedLogState;
   readonly appender: Pick<Appender, 'append' | 'scheduleTruncationWrite'>;
   /** Retries a task while the process is out of file descriptors. */
-  readonly descriptorWaiter: Pick<DescriptorWaiter, 'run'>;
+  readonly shortageWaiter: Pick<ShortageWaiter, 'run'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** True if the log is about to run out of segments. */
@@ -162,7 +162,7 @@ export class Compactor {
   }
 
   async #copyLiveRecords(segment: Segment): Promise<void> {
-    const reader = await this.#context.descriptorWaiter.run(() => SegmentReader.open(segment));
+    const reader = await this.#context.shortageWaiter.run(() => SegmentReader.open(segment));
     const bytesMax = Math.min(copyBatchBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstWriteGroupNumber } = segment.header;

@@ -134,7 +134,7 @@ export class GroupLog implements LogStore {
     const located = this.#locateValues(from, to, bytesMax);
     const segments = new Set(located.map(({ segment }) => segment));
     return withPinnedSegments([...segments], () =>
-      this.#storage.descriptorWaiter.run(() => readValues(located)),
+      this.#storage.shortageWaiter.run(() => readValues(located)),
     ).catch((error: unknown) => {
       throw toStorageError(this.#storage.directory, error);
     });
@@ -223,7 +223,7 @@ export class GroupLog implements LogStore {
   async #close(): Promise<void> {
     let stopListening = (): void => {};
     await new Promise<void>((resolve, reject) => {
-      stopListening = this.#storage.descriptorWaiter.onDiskFull(resolve);
+      stopListening = this.#storage.shortageWaiter.onDiskFull(resolve);
       this.#finishWrites().then(resolve, reject);
     });
     stopListening();

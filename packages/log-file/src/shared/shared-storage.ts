@@ -11,7 +11,7 @@ import { closeLogComponents, lockAndOpen, openLogComponents } from '../write/log
 import type { ResolvedOptions } from '../options.ts';
 import { type WriteGroup, type FileRecord, buildWriteGroup } from '../format/record.ts';
 import { planStoreIdChange } from '../write/store-id-change.ts';
-import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
+import type { ShortageWaiter } from '../write/shortage-waiter.ts';
 import { Compactor } from './compactor.ts';
 import { generateOwnerStoreId } from './owner-store-id.ts';
 import type { RecordOwner } from './record-owner.ts';
@@ -58,7 +58,7 @@ export class SharedStorage {
     this.#compactor = new Compactor({
       state,
       appender,
-      descriptorWaiter: components.descriptorWaiter,
+      shortageWaiter: components.shortageWaiter,
       logger: context.logger,
       get segmentBytes() {
         return pool.preferredSegmentBytes;
@@ -209,7 +209,7 @@ export class SharedStorage {
     diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
-    if (this.descriptorWaiter.isDiskFull) return 0;
+    if (this.shortageWaiter.isDiskFull) return 0;
     return Math.max(0, pool.bytesFree - this.#compactionBytes);
   }
 
@@ -228,12 +228,12 @@ export class SharedStorage {
     this.#components.pool.setHeadroom(Math.max(0, ...this.#headroomBytesByGroup.values()));
   }
 
-  get descriptorWaiter(): DescriptorWaiter {
-    return this.#components.descriptorWaiter;
+  get shortageWaiter(): ShortageWaiter {
+    return this.#components.shortageWaiter;
   }
 
   async close(): Promise<void> {
-    this.descriptorWaiter.stop();
+    this.shortageWaiter.stop();
     await this.#compactor.stop();
     await this.#components.appender.drain();
     try {
@@ -315,7 +315,7 @@ export class SharedStorage {
   }
 
   #checkDiskIsNotFull(): void {
-    if (this.descriptorWaiter.isDiskFull) throw this.#fullError('a write is waiting for space');
+    if (this.shortageWaiter.isDiskFull) throw this.#fullError('a write is waiting for space');
   }
 
   #fullError(reason: string): RslError {

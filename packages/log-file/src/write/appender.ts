@@ -117,7 +117,7 @@ export class Appender {
       context.onReclaimed();
     });
     this.#space = new SegmentSpace(context.catalog, context.pool, this.#reclaimer);
-    context.descriptorWaiter.onDiskFull(() => context.pool.giveUpSpare());
+    context.shortageWaiter.onDiskFull(() => context.pool.giveUpSpare());
     this.#markers.schedule();
   }
 
@@ -356,8 +356,8 @@ export class Appender {
    * write from the buffer, because the kernel may have dropped any part of it.
    */
   #onWriteFailed(batch: WriteBuffer, length: number, failure: Error): void {
-    const { descriptorWaiter, writer } = this.#context;
-    descriptorWaiter.repeatWhileFull(
+    const { shortageWaiter, writer } = this.#context;
+    shortageWaiter.repeatWhileFull(
       failure,
       (done) => writer.write(batch.index, length, this.#rotator.fd, batch.start, done),
       (error) => (error ? this.fail(writeFailedError(batch, error)) : this.#onWritten(batch)),

@@ -25,7 +25,7 @@ import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import { type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import { canFlush, freeBytesOf } from '@rsl/platform';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
-import { DescriptorWaiter } from './descriptor-waiter.ts';
+import { ShortageWaiter } from './shortage-waiter.ts';
 import { segmentBytesFor } from '../format/segment-size.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
@@ -75,10 +75,10 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
   /**
-   * Retries operations that failed for lack of a file descriptor. When closing the log, stop the
+   * Retries operations that lacked a file descriptor or disk space. When closing the log, stop the
    * retries before waiting for pending writes, or the writes could be retried forever.
    */
-  readonly descriptorWaiter: DescriptorWaiter;
+  readonly shortageWaiter: ShortageWaiter;
   readonly appender: Appender;
   readonly endMarker: EndMarkerWriter;
 }
@@ -163,7 +163,7 @@ export async function closeLogComponents<S extends SegmentCatalog>(
   const hasFailed = appender.failure !== undefined;
   diskMonitor.close();
   // A read in progress has a segment open.
-  await components.descriptorWaiter.drain();
+  await components.shortageWaiter.drain();
   await components.endMarker.close({ shouldFlush: !hasFailed });
   await writer.close();
   appender.close();
@@ -276,8 +276,8 @@ function createComponents<S extends SegmentCatalog>(
     onPolled: () => appender.retryBackgroundWork(),
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
-  const descriptorWaiter = new DescriptorWaiter(directory, clock, logger);
-  const writer = descriptorWaiter.wrap(setup.writer);
+  const shortageWaiter = new ShortageWaiter(directory, clock, logger);
+  const writer = shortageWaiter.wrap(setup.writer);
   const poolOptions = {
     directory,
     logger,
@@ -306,11 +306,11 @@ function createComponents<S extends SegmentCatalog>(
   const hooks = { onProgress, onReclaimed, rewriteEndMarker: endMarker.rewrite.bind(endMarker) };
   const appender: Appender = new Appender(
     { ...options, directory },
-    { catalog: state, files, writer, pool, clock, random, descriptorWaiter, ...hooks },
+    { catalog: state, files, writer, pool, clock, random, shortageWaiter, ...hooks },
     isSyncMarkerNeeded,
   );
   pool.adjustSpares();
   endMarker.schedule();
-  const components = { pool, diskMonitor, writer, descriptorWaiter, appender, endMarker };
+  const components = { pool, diskMonitor, writer, shortageWaiter, appender, endMarker };
   return { ...setup, ...components, volume, state };
 }

@@ -4,7 +4,7 @@ import type { Random, RslError } from '@rsl/core';
 import { isOutOfSpace, roundUp, unknownFileId } from '@rsl/storage';
 import { retryIfOpenSync } from '@rsl/platform';
 import { segmentFile } from '../format/directory.ts';
-import type { DescriptorWaiter } from './descriptor-waiter.ts';
+import type { ShortageWaiter } from './shortage-waiter.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileSystem } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -26,7 +26,7 @@ export interface SegmentRotatorContext {
   readonly pool: SegmentPool;
   readonly writer: Writer;
   readonly random: Random;
-  readonly descriptorWaiter: DescriptorWaiter;
+  readonly shortageWaiter: ShortageWaiter;
 }
 
 /** `rotate` calls exactly one of these callbacks, possibly synchronously. */
@@ -97,7 +97,7 @@ export class SegmentRotator {
     carryOver: WriteGroup,
     callbacks: RotationCallbacks,
   ): void {
-    const { descriptorWaiter, files, pool, writer } = this.#context;
+    const { shortageWaiter, files, pool, writer } = this.#context;
     const { directory } = this.#options;
     const file = segmentFile(directory, header.sequence);
     const open = (): void => {
@@ -108,7 +108,7 @@ export class SegmentRotator {
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
         writer.setTarget(this.#activeFile);
       } catch (cause) {
-        if (descriptorWaiter.retryLater(cause, open)) return;
+        if (shortageWaiter.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));
       }
       pool.endActivation(header);

@@ -391,8 +391,8 @@ describe('a small file system', () => {
     const first = await open(64 * KiB);
     await eventually(() => first.info().bytesUsed === 2 * MiB);
     await first.close();
-    // The lock needs two inodes for a moment, and then frees those of the previous lock.
-    for (let i = 0; fs.statfsSync(mountPoint).ffree > 2; i += 1)
+    // The lock takes two inodes, because tmpfs counts a hard link as one.
+    for (let i = 0; fs.statfsSync(mountPoint).ffree > 3; i += 1)
       fs.writeFileSync(path.join(mountPoint, `other-${i}`), '');
     const log = await open(4 * MiB);
     await log.recover(() => {});

@@ -56,7 +56,7 @@ async function openLogWith(records: readonly LogRecord[]) {
       },
       scheduleTruncationWrite: () => appender.scheduleTruncationWrite(),
     },
-    descriptorWaiter: { run: (work) => work() },
+    shortageWaiter: { run: (work) => work() },
     logger: silentLogger,
     segmentBytes: 64,
     isLowOnSpace: () => true,

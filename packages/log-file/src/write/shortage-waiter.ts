@@ -10,7 +10,7 @@ import type { IoCallback, Writer } from './writer.ts';
 const retryIntervalMs = 50;
 const warningIntervalMs = 10_000;
 
-export class DescriptorWaiter {
+export class ShortageWaiter {
   readonly #directory: string;
   readonly #running = new Set<Promise<unknown>>();
   readonly #clock: Clock;
