@@ -2,8 +2,9 @@
 import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { checkIsLinux } from '@rsl/addon';
-import { type Factory, InvalidOptionError } from '@rsl/core';
+import { type Factory, InvalidOptionError, RslError } from '@rsl/core';
 import { coreModuleUrl, type LogStore, resolveWorkerModule } from '@rsl/core/protocol';
+import { findNonlocalStorage } from '@rsl/platform';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -29,6 +30,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     coreModuleUrl, // Lets the replica detect that `@rsl/core` is installed twice.
     async open(context) {
       checkIsLinux('@rsl/log-nvm'); // Before a large file is created.
+      if (!resolved.allowMemoryStorage) checkNotInMemory(path);
       return NvmLogStore.open(path, resolved, context);
     },
     location: resolve(path),
@@ -43,6 +45,16 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
 /** Recreates the result of `nvmLog` on a worker thread; see `Factory.remote`. */
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Factory<LogStore> =>
   nvmLog(path, options);
+
+function checkNotInMemory(path: string): void {
+  if (findNonlocalStorage(path) !== 'memory') return;
+  throw new RslError(
+    'RSL_DEVICE_UNAVAILABLE',
+    `${path} is in ordinary memory, so a reboot erases it; put it on persistent memory or a ` +
+      'disk, and check that the device is mounted. If the data may be lost, pass ' +
+      'allowMemoryStorage: true to nvmLog',
+  );
+}
 
 /** Like `statSync`, but returns undefined on any error. Opening the log reports real problems. */
 function statOf(path: string): Stats | undefined {

@@ -17,6 +17,11 @@ export interface NvmLogOptions {
    */
   readonly requirePmem?: boolean;
   /**
+   * Allows a file in ordinary memory (tmpfs, ramfs), which a reboot erases. By default, opening
+   * such a file fails with `RSL_DEVICE_UNAVAILABLE`.
+   */
+  readonly allowMemoryStorage?: boolean;
+  /**
    * Declares that the file was moved here rather than copied. Without this option, a replica stops
    * voting if its log appears to be a copy. Unsafe if the original file, or another copy, was used
    * to vote after this file was made. Defaults to false.
@@ -37,6 +42,7 @@ export type ResolvedOptions = Required<NvmLogOptions> & typeof internalOptions;
 export const defaultOptions: Required<NvmLogOptions> = {
   bytes: 256 * MiB,
   requirePmem: false,
+  allowMemoryStorage: false,
   moved: false,
 };
 
@@ -52,7 +58,7 @@ export function resolveOptions(path: string, overrides: NvmLogOptions): Resolved
   checkOptionNames(overrides, defaultOptions, '', internalOptions);
   const defined = Object.entries(overrides).filter(([, value]) => value !== undefined);
   const options = { ...defaultOptions, ...internalOptions, ...Object.fromEntries(defined) };
-  for (const name of ['requirePmem', 'moved'] as const) {
+  for (const name of ['requirePmem', 'allowMemoryStorage', 'moved'] as const) {
     const value: unknown = options[name];
     if (typeof value === 'boolean') continue;
     throw new InvalidOptionError(name, `expected a boolean, got ${String(value)}`);

@@ -15,7 +15,8 @@ export const openLog = (
   file: string,
   options: Partial<ResolvedOptions> = testOptions,
   context: OpenContext = createContext(),
-): Promise<LogStore> => nvmLog(file, withInternalOptions(options)).open(context);
+): Promise<LogStore> =>
+  nvmLog(file, withInternalOptions({ allowMemoryStorage: true, ...options })).open(context);
 
 export const testClock: Clock = {
   nowMs: () => performance.now(),

@@ -132,6 +132,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly resolve?: AddressResolver | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
+  /** Allows files in memory (tmpfs, ramfs), which a reboot erases, with a non-loopback address. */
+  readonly allowMemoryStorage?: boolean;
   /**
    * If true (the default), a member that has lost its data may vote again as soon as it has caught
    * up. If false, you must call `members.renew` yourself. The leader's setting applies.

@@ -308,10 +308,18 @@ const linuxFileSystems: ReadonlyMap<number, 'memory' | 'network'> = new Map([
   [0x00c36400, 'network'], // CephFS
 ]);
 
-/** Returns where `directory` is stored, if it is known not to be on a local disk. */
-export function findNonlocalStorage(directory: string): 'memory' | 'network' | undefined {
-  if (os.platform() === 'linux') return linuxFileSystems.get(fs.statfsSync(directory).type);
-  const isShare = isWindows() && /^\\\\(?![?.]\\)/.test(path.resolve(directory));
+/** Returns where `file` is or would be stored, if that is known not to be a local disk. */
+export function findNonlocalStorage(file: string): 'memory' | 'network' | undefined {
+  if (os.platform() === 'linux') {
+    try {
+      return linuxFileSystems.get(fs.statfsSync(file).type);
+    } catch (error) {
+      // Opening the file reports any other error, with advice.
+      const hasParent = codeOf(error) === 'ENOENT' && path.dirname(file) !== file;
+      return hasParent ? findNonlocalStorage(path.dirname(file)) : undefined;
+    }
+  }
+  const isShare = isWindows() && /^\\\\(?![?.]\\)/.test(path.resolve(file));
   return isShare ? 'network' : undefined;
 }
 

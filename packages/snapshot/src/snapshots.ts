@@ -58,6 +58,8 @@ export interface Snapshots extends SnapshotsPart {
   resumeSaving(): void;
   /** True between `pauseSaving` and `resumeSaving`. */
   readonly isSavingPaused: boolean;
+  /** The store's `location`, such as its directory. */
+  readonly location: string | undefined;
   /** The complete, durable snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /** The operations in progress, at most one of each kind. */
@@ -151,6 +153,10 @@ class SnapshotsImpl implements Snapshots {
 
   findSnapshotSlot(context: OpenContext, group: GroupId): Promise<Slot> {
     return findSnapshotSlot(this.#store, context, group);
+  }
+
+  get location(): string | undefined {
+    return this.#store.location;
   }
 
   get list(): readonly SnapshotMeta[] {

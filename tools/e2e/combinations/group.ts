@@ -188,7 +188,7 @@ export class Group {
       memory: () => memoryLog(),
       file: () => fileLog(path, fileOptions),
       'shared file': () => sharedFileLog(path, fileOptions).group(),
-      NVM: () => nvmLog(path, { bytes: 5 * 1024 * 1024 }),
+      NVM: () => nvmLog(path, { bytes: 5 * 1024 * 1024, allowMemoryStorage: true }),
     };
     const part = snapshots(
       withInternalOptions({

@@ -76,7 +76,14 @@ function start(setup: ReplicaSetup, machine: ChecksumStateMachine): Promise<Repl
 
 function createLog({ assumesPmem, store }: Workload, path: string): Factory<LogStore> {
   if (store === 'nvm')
-    return nvmLog(path, withInternalOptions({ bytes: nvmLogBytes, assumePmem: assumesPmem }));
+    return nvmLog(
+      path,
+      withInternalOptions({
+        bytes: nvmLogBytes,
+        assumePmem: assumesPmem,
+        allowMemoryStorage: true,
+      }),
+    );
   if (store === 'memory') return memoryLog();
   return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
 }

@@ -53,7 +53,10 @@ export interface ClientProcess extends LoadSource {
 function logOptionOf({ dataDir, workload: { assumesPmem, store } }: NodeSetup) {
   if (store === 'memory') return memoryLog();
   if (store !== 'nvm') return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: assumesPmem }));
+  return nvmLog(
+    join(dataDir, 'nvm-log'),
+    withInternalOptions({ assumePmem: assumesPmem, allowMemoryStorage: true }),
+  );
 }
 
 async function start<M extends NodeMachine>(

@@ -30,6 +30,7 @@ import { applicationVersion } from '../state/application-version.ts';
 import { checkKeyspace } from '../state/load.ts';
 import { serverVersion } from '../version.ts';
 import { doctorSettingsOf } from './doctor-settings.ts';
+import { checkMemoryStorage } from './log-store.ts';
 import { printFailure } from './logger.ts';
 import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
@@ -180,7 +181,8 @@ function addConsensusOptions(command: Command): void {
 function addStorageOptions(command: Command): void {
   command
     .optionsGroup('Log:')
-    .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath);
+    .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath)
+    .option('--allow-memory-storage', 'allow files on tmpfs, which a reboot erases', false);
   addNumberOptions(command, 'diskStallMs', 'logBytes', 'retainSlots', 'retainBytes');
   command
     .optionsGroup('Snapshots:')
@@ -228,7 +230,9 @@ function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
     '--client': flags.client,
     '--admin': flags.admin,
   });
-  return { ...flags, members, listen, listenRsl, skipSlots: skipSlot };
+  const settings = { ...flags, members, listen, listenRsl, skipSlots: skipSlot };
+  checkMemoryStorage(settings);
+  return settings;
 }
 
 function defaultRslAddressOf(flags: Omit<StartFlags, 'skipSlot'>, listen: HostPort) {

@@ -32,6 +32,8 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly data: string;
   /** A log file on persistent memory. By default the log is stored under `data`. */
   readonly log?: string;
+  /** Allows `data` and `log` to be in memory, which a reboot erases. */
+  readonly allowMemoryStorage: boolean;
   /** The operator confirms that the log was moved here, and that no other copy will be used. */
   readonly moved: boolean;
   /** If true, a member that restarts with an empty disk becomes a voter again automatically. */

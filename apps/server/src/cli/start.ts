@@ -136,6 +136,7 @@ function openNode(
     members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),
     listen: formatAddress(settings.listen),
     dataDir: settings.data,
+    allowMemoryStorage: true, // `checkMemoryStorage` has checked, and knows all of the ports.
     renewsLostStores: settings.renewLostStores,
     log: createLogOption(settings),
     ...createNetwork(settings, security),

@@ -86,7 +86,7 @@ test('an NVM log', async () => {
   const dataDir = createFolder();
   const log = nvmLog(
     join(dataDir, 'log.nvm'),
-    withInternalOptions({ assumePmem: true, bytes: 48 * MiB }),
+    withInternalOptions({ assumePmem: true, allowMemoryStorage: true, bytes: 48 * MiB }),
   );
   await overwrite(80 * MiB, { dataDir, log, listen: `127.0.0.1:${await freePort()}` });
 });

@@ -41,7 +41,7 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**
-   * Where a log store keeps its data: an absolute path or a URL. It appears in messages, and lets
+   * Where a store keeps its data: an absolute path or a URL. It appears in messages, and lets
    * `startNode` notice that the store was replaced by another one. It must hold no secret.
    */
   readonly location?: string;

@@ -18,7 +18,9 @@ for (const [mode, options] of Object.entries(modes)) {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const file = createTempFilePath();
-        return run((owner) => nvmLog(file, options).open(createContext(owner)));
+        return run((owner) =>
+          nvmLog(file, { ...options, allowMemoryStorage: true }).open(createContext(owner)),
+        );
       });
     }
 
@@ -52,9 +54,11 @@ for (const [mode, options] of Object.entries(modes)) {
     for (const { name, run } of fullDiskLogCases) {
       test(name, () =>
         run(async () => {
-          const log = await nvmLog(createTempFilePath(), { ...options, bytes: MiB }).open(
-            createContext(),
-          );
+          const log = await nvmLog(createTempFilePath(), {
+            ...options,
+            allowMemoryStorage: true,
+            bytes: MiB,
+          }).open(createContext());
           // The capacity is fixed, so the log fills up by itself and only truncation frees space.
           return { log, fill: () => {}, free: () => log.truncate(log.info().lastSlot) };
         }),

@@ -38,7 +38,7 @@ class SumCluster {
         startReplica({
           group: 'sums',
           self: id,
-          log: nvmLog(this.files[i] as string, this.#options),
+          log: nvmLog(this.files[i] as string, { ...this.#options, allowMemoryStorage: true }),
           transport: memoryTransport(this.#network, `memory:${id}`),
           peers: members.filter((member) => member.id !== id),
           stateMachine: summer.create(),

@@ -16,7 +16,14 @@ import type { BackupSource, NewNode } from '../storage/initial-state.ts';
 export interface HostOptions
   extends Pick<
     NodeOptions,
-    'allowPlaintext' | 'limits' | 'listen' | 'logger' | 'resolve' | 'tls' | 'users'
+    | 'allowMemoryStorage'
+    | 'allowPlaintext'
+    | 'limits'
+    | 'listen'
+    | 'logger'
+    | 'resolve'
+    | 'tls'
+    | 'users'
   > {
   /** The ID of this host's node in every group, 1 to 65,535. */
   readonly id: ReplicaId;

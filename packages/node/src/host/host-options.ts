@@ -35,6 +35,7 @@ const hostOptionNames: OptionNames<HostOptions> = {
   tls: true,
   resolve: true,
   allowPlaintext: true,
+  allowMemoryStorage: true,
   log: true,
   transport: true,
   clients: true,
@@ -96,6 +97,7 @@ export function combineOptions(host: HostSettings, options: HostedNodeOptions): 
     dataDir: groupDirectoryOf(host.dataDir, group),
     ...(listen !== undefined && { listen }),
     ...(users && { users }),
+    ...(host.allowMemoryStorage && { allowMemoryStorage: true }),
     // The default logger names the group by itself.
     ...(host.logger && { logger: withGroupField(resolveLogger(host.logger), group) }),
     limits: withDefaults('limits', { ...defaultBuffers, pendingBytesMax }, limits),

@@ -47,6 +47,7 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
   tls: true,
   resolve: true,
   allowPlaintext: true,
+  allowMemoryStorage: true,
   renewsLostStores: true,
   log: true,
   transport: true,
@@ -71,7 +72,7 @@ export function checkNodeOptions(
     ? (options.machine as Machine)
     : undefined;
   checkEffectHandlers(definition?.effects ?? {}, options.effects);
-  for (const name of ['allowPlaintext', 'renewsLostStores'] as const) {
+  for (const name of ['allowMemoryStorage', 'allowPlaintext', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(
       name,

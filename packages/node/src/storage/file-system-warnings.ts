@@ -10,7 +10,7 @@ const problems = {
     'corrupting it; put it on a local disk or a block device',
 };
 
-/** These are not refused, because they suit tests, and a share that only one machine mounts. */
+/** Memory suits tests on loopback, and a share is safe if only one machine mounts it. */
 export function warnOfFileSystem(dataDir: string, logger: Logger): void {
   if (!fs.existsSync(dataDir)) return;
   const storage = findNonlocalStorage(dataDir);

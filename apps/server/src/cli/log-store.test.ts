@@ -1,0 +1,19 @@
+/** Tests the refusal of files in memory. */
+import { existsSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { checkMemoryStorage } from './log-store.ts';
+
+const local = { host: '127.0.0.1', port: 1 };
+const exposed = { host: '0.0.0.0', port: 1 };
+const inMemory = { data: '/dev/shm/rsl-missing/data', listen: local, client: local };
+
+test.skipIf(!existsSync('/dev/shm')).each([
+  ['--data', { listen: exposed }],
+  ['--data', { client: exposed }],
+  ['--log', { log: '/dev/shm/rsl-missing.log' }],
+])('refuses %s in memory with %o, unless that is allowed', (option, flags) => {
+  expect(() => checkMemoryStorage(inMemory)).not.toThrow();
+  const settings = { ...inMemory, ...flags };
+  expect(() => checkMemoryStorage(settings)).toThrow(new RegExp(`${option}.* is in memory`));
+  expect(() => checkMemoryStorage({ ...settings, allowMemoryStorage: true })).not.toThrow();
+});
