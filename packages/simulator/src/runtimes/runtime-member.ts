@@ -58,10 +58,14 @@ export class RuntimeMember {
     );
   }
 
+  /** False while the member is down, or waits for a snapshot to start from. */
+  get isExecuting(): boolean {
+    return (this.running?.enter(() => this.node?.status())?.executedThrough ?? 0) > 0;
+  }
+
   /** True while the member has no state, and its truncated log cannot rebuild one. */
   get hasLostState(): boolean {
-    const status = this.running?.enter(() => this.node?.status());
-    return this.#hasStartedWithoutState && status?.executedThrough === 0;
+    return this.#hasStartedWithoutState && this.node !== undefined && !this.isExecuting;
   }
 
   start(runtime: Runtime = this.runtime): void {
