@@ -111,6 +111,7 @@ export type {
   Releases,
   SlotContext,
   StateMachine,
+  StateOwner,
   StoredPosition,
   TimerBacklog,
 } from './ports/state-machine.ts';

@@ -13,6 +13,7 @@ export {
   RslError,
   type SessionId,
   silentLogger,
+  type StateOwner,
   type StoredPosition,
   TransferError,
 } from '@rsl/core';

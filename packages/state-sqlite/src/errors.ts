@@ -47,13 +47,18 @@ export function faultError(file: string, cause: unknown): RslError {
   return new RslError('RSL_STORAGE_FAILED', `${problem}; ${adviceFor(cause)}`, { cause });
 }
 
+/** If the node has also lost its snapshots or its log, the file may be the last copy. */
+const damageAdvice =
+  'the file is damaged. Move it and its -wal file away, and restart this node, which ' +
+  'rebuilds it from its snapshot and its log. Keep both files until the data is back';
+
 function adviceFor(fault: unknown): string {
-  // If the node has also lost its snapshots or its log, the file may be the last copy of the data.
-  if (isDamage(fault))
+  if (codeOf(fault) === 'SQLITE_NOTADB')
     return (
-      'the file is damaged. Move it and its -wal file away, and restart this node, which ' +
-      'rebuilds it from its snapshot and its log. Keep both files until the data is back'
+      'if this is not the file of this node, give SqliteStore the path of a new file. Otherwise ' +
+      damageAdvice
     );
+  if (isDamage(fault)) return damageAdvice;
   if (codeOf(fault)?.startsWith('SQLITE_BUSY'))
     return 'make sure that no other program or node uses the file, and restart this node';
   return 'check the disk, the permissions, and the free space and memory, and restart this node';

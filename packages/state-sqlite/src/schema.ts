@@ -27,6 +27,8 @@ export interface TableLayout {
 
 /** A save selects two values for each column and the row ID, and SQLite allows 2,000. */
 const columnsMax = 999;
+/** The pragmas that hold data of the application. */
+export const headerFields = ['user_version', 'application_id'];
 export const rowIdNames = ['_rowid_', 'rowid', 'oid'];
 /** The SQL condition for the entries of `sqlite_schema` that are not the store's own. */
 export const isApplicationEntry = "tbl_name NOT GLOB '_rsl*'";

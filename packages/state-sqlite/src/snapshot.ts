@@ -7,6 +7,7 @@
  */
 import Database from 'better-sqlite3';
 import {
+  headerFields,
   holdsRows,
   isApplicationEntry,
   quote,
@@ -30,7 +31,6 @@ export type Item =
   | Cell[];
 
 const format = 1;
-const headerFields = ['user_version', 'application_id'];
 /** The library can pause only between items. */
 const itemBytesMax = 256 * 1024;
 const counters = 'sqlite_sequence';
@@ -47,10 +47,9 @@ export function openView(file: string): Database.Database {
 }
 
 /** `db` must be in a read transaction. */
-export function* saveItems(db: Database.Database): Generator<Item> {
+export function* saveItems(db: Database.Database, schema = readSchema(db)): Generator<Item> {
   const fields = headerFields.map((name) => db.pragma(name, { simple: true }) as number);
   yield { kind: 'header', format, fields };
-  const schema = readSchema(db);
   for (const entry of schema) if (entry.type !== 'trigger') yield { kind: 'entry', entry };
   // Inserting rows changes the AUTOINCREMENT counters and fires triggers, so both come afterwards.
   for (const table of schema.filter(holdsRows))

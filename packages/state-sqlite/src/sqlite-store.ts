@@ -3,7 +3,13 @@ import { constants } from 'node:buffer';
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { InvalidOptionError, RslError, type StoredPosition } from '@rsl/core';
+import {
+  InvalidOptionError,
+  isRslError,
+  RslError,
+  type StateOwner,
+  type StoredPosition,
+} from '@rsl/core';
 import { incompleteResetHistory } from '@rsl/core/internal';
 import type { Store, WorkStore } from '@rsl/machine';
 import Database from 'better-sqlite3';
@@ -11,16 +17,20 @@ import { Checkpointer } from './checkpointer.ts';
 import { DamageScanner } from './damage-scanner.ts';
 import { faultError, isFileFault, toStatementError, unsupportedError } from './errors.ts';
 import { replaceFunctions } from './functions.ts';
+import { importItems } from './import.ts';
+import { checkFile, tryClaim, writeOwner } from './ownership.ts';
 import { checkForeignKeys } from './schema.ts';
 import { type Item, ItemLoader, openView, saveItems } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
 import { bindParameters, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
 import { type Execute, StatementRunner } from './statement-runner.ts';
+import { temporaryFolderSetter } from './temporary-files.ts';
 
 interface Connection {
   readonly db: Database.Database;
   readonly runner: StatementRunner;
   readonly checkpointer: Checkpointer;
+  readonly setTemporaryFolder: () => void;
 }
 
 /** Another version may choose other query plans, and so return rows in another order. */
@@ -68,6 +78,11 @@ export class SqliteStore implements Store {
   /** False during a load, which also has a connection. */
   #isOpen = false;
   #position = emptyPosition;
+  #owner: StateOwner | undefined;
+  /** The owner that the next commit records, because the file names none yet. */
+  #unrecordedOwner: StateOwner | undefined;
+  /** True until the end of the slot or query. After that, another store may change the folder. */
+  #hasSetTemporaryFolder = false;
   /** Once this is set, every call throws it, so a handler cannot hide a fault by catching it. */
   #fault: Error | undefined;
   #onFault: ((error: Error) => void) | undefined;
@@ -184,16 +199,30 @@ export class SqliteStore implements Store {
     this.#guard((runner) => runner.own(sql).run(...values));
   }
 
-  /** Opens the file. Throws RSL_STORAGE_FAILED if that fails. */
-  open(): StoredPosition {
+  /**
+   * Opens the file. Leaves it unchanged, and throws RSL_WRONG_STATE, if it holds data of another
+   * program or of another member than `owner`. Throws RSL_STORAGE_UNUSABLE if this account cannot
+   * write it, and RSL_STORAGE_FAILED if it is damaged or no database.
+   */
+  open(owner?: StateOwner): StoredPosition {
     checkVersion();
     checkLengthLimit();
+    try {
+      checkFile(this.#file, owner);
+    } catch (cause) {
+      throw isRslError(cause) ? cause : faultError(this.#file, cause);
+    }
+    this.#owner = owner;
+    return this.#open();
+  }
+
+  #open(): StoredPosition {
     try {
       const { db, runner } = this.#connect();
       db.pragma('foreign_keys = ON');
       runner.reloadSchema();
       db.exec('BEGIN');
-      const select = runner.own('SELECT slot, version, history FROM _rsl_position');
+      const select = runner.own('SELECT slot, version, history FROM _rsl_position WHERE id = 1');
       const row = select.get() as StoredPosition | undefined;
       this.#position = row ? { ...row, history: row.history ?? undefined } : emptyPosition;
       this.#isOpen = true;
@@ -201,16 +230,21 @@ export class SqliteStore implements Store {
       return this.#position;
     } catch (cause) {
       this.#disconnect();
-      throw faultError(this.#file, cause);
+      throw isRslError(cause, 'RSL_WRONG_STATE') ? cause : faultError(this.#file, cause);
     }
   }
 
   #connect(): Connection {
     createPrivateFile(this.#file);
     const db = new Database(this.#file);
-    this.#connection = { db, runner: new StatementRunner(db), checkpointer: new Checkpointer(db) };
+    const setTemporaryFolder = temporaryFolderSetter(this.#file);
+    const [runner, checkpointer] = [new StatementRunner(db), new Checkpointer(db)];
+    this.#connection = { db, runner, checkpointer, setTemporaryFolder };
+    setTemporaryFolder();
     replaceFunctions(db);
     db.exec(setUp);
+    const owner = this.#owner;
+    this.#unrecordedOwner = owner === undefined || tryClaim(db, owner) ? undefined : owner;
     return this.#connection;
   }
 
@@ -226,6 +260,8 @@ export class SqliteStore implements Store {
   /** Opens the savepoint of a call. */
   begin(): void {
     this.#commitMigrationEarly();
+    if (!this.#hasSetTemporaryFolder) this.#guard(this.#connected().setTemporaryFolder);
+    this.#hasSetTemporaryFolder = true;
     this.#guard((runner) => runner.begin());
   }
 
@@ -263,6 +299,7 @@ export class SqliteStore implements Store {
     // The time limit of a query may have ended it without closing its cursor.
     this.#cursor?.return?.();
     this.#cursor = undefined;
+    this.#hasSetTemporaryFolder = false;
     this.#guard((runner) => runner.rollBack('handler'));
     this.#endCall();
   }
@@ -313,6 +350,10 @@ export class SqliteStore implements Store {
   commit(position: StoredPosition): void {
     const { history = null, slot, version } = position;
     this.#write('REPLACE INTO _rsl_position VALUES (1, ?, ?, ?)', slot, version, history);
+    const owner = this.#unrecordedOwner;
+    if (owner !== undefined) this.#guard(() => writeOwner(this.#connected().db, owner));
+    this.#unrecordedOwner = undefined;
+    this.#hasSetTemporaryFolder = false;
     if (this.#hasUncommittedMigration) this.#commitAndSetForeignKeys('ON');
     else {
       this.#write('COMMIT');
@@ -374,7 +415,15 @@ export class SqliteStore implements Store {
     // Before the load, the library has committed a position that marks the data as incomplete.
     this.commit(this.#position);
     this.#disconnect();
-    this.open();
+    this.#open();
+  }
+
+  /**
+   * Replaces the database with the contents of the ordinary database `file`, which is only read.
+   * This is for `rsl import`. Never call it on the store of a node, which would then diverge.
+   */
+  importFrom(file: string): Promise<void> {
+    return this.load(importItems(file));
   }
 
   /** Closes the file, and discards the uncommitted changes. */

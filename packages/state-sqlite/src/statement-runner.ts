@@ -30,9 +30,10 @@ export type Execute<T> = (statement: Database.Statement, isData: boolean) => T;
 
 const preparedStatementsMax = 500;
 /** Once a table has this row ID, SQLite picks new ones at random, or reports a full disk. */
-const largestRowId = '9223372036854775807';
+export const largestRowId = '9223372036854775807';
 /** Even a skipped row raises an AUTOINCREMENT counter, so leave more room than a statement uses. */
 const counterMax = '9000000000000000000';
+export const counterExcess = `max(rowid, ifnull(CAST(seq AS INTEGER), 0)) > ${counterMax}`;
 /** Only a release that commit 0fd7b2993 of RSL has stored is limited by its steps. */
 const statementSteps = 500;
 
@@ -199,8 +200,7 @@ export class StatementRunner {
         this.#rowIdChecks.push(this.#db.prepare(`SELECT 1 FROM ${name} WHERE ${condition}`));
       const owner = /^([^]*)_(data|idx|content|docsize|config)$/.exec(table.name)?.[1];
       // SQLite allows no triggers on its own tables, nor on those of FTS5.
-      if (table.name === 'sqlite_sequence')
-        addCheck(`max(rowid, ifnull(CAST(seq AS INTEGER), 0)) > ${counterMax}`);
+      if (table.name === 'sqlite_sequence') addCheck(counterExcess);
       else if (this.#fullTextTables.some((one) => one === owner))
         addCheck(`${rowId} = ${largestRowId}`);
       else {

@@ -1,16 +1,23 @@
-/** Defines `restore`, `export`, `replay` and `recover`, which work on files without a node. */
+/** Defines the subcommands that work on backups and data directories, without a node. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
+import { applicationVersionMax } from '@rsl/core/internal';
 import { lockLog } from '@rsl/log-file';
 import { checkLoadable, checkNoLaterSlots } from '@rsl/node/internal';
 import { restoreBackup } from '@rsl/snapshot/offline';
 import { type Command, Option } from 'commander';
 import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
-import { collectSkipSlot, parseGroupName, parseSlot } from '../common/option-parsers.ts';
+import {
+  collectSkipSlot,
+  parseBoundedInteger,
+  parseGroupName,
+  parseSlot,
+} from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
 import { exportBackup } from './export-backup.ts';
+import { importDatabase } from './import-database.ts';
 import { type RecoverOptions, recover } from './recover.ts';
 import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts';
 
@@ -34,13 +41,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--on-host', '--data is for a host that has never been started', false)
     .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
     .action((backup: string, options: RestoreOptions) => restore(backup, options, builtIn));
-  if (builtIn === undefined)
-    root
-      .command('export')
-      .description("Prints the state in a backup as JSON. Needs none of the application's code.")
-      .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
-      .option('--sqlite <file>', 'write a state in SQLite to this new database file instead')
-      .action(exportBackup);
+  if (builtIn === undefined) addConversions(root);
   const addReplaying = (name: string, description: string): Command => {
     const command = root
       .command(name)
@@ -74,6 +75,26 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--new-group <name>', 'name of the new group (default: unchanged)', parseGroupName)
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => withProgress(() => recover({ ...options, builtIn })));
+}
+
+function addConversions(root: Command): void {
+  root
+    .command('export')
+    .description("Prints the state in a backup as JSON. Needs none of the application's code.")
+    .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
+    .option('--sqlite <file>', 'write a state in SQLite to this new database file instead')
+    .action(exportBackup);
+  root
+    .command('import')
+    .description('Turns a SQLite database into a backup, which `restore` takes.')
+    .argument('<file>', 'the database, which is only read')
+    .requiredOption(
+      '--migration <n>',
+      "the machine's last migration that the tables already reflect, or 1 for none",
+      (text) => parseBoundedInteger(text, 1, applicationVersionMax),
+    )
+    .requiredOption('--to <directory>', 'new or empty directory for the backup')
+    .action(importDatabase);
 }
 
 async function restore(

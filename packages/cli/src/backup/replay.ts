@@ -1,7 +1,6 @@
 /** Rebuilds a stopped node's state from its snapshots and log, without modifying its files. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
 import { type Machine, withReleases } from '@rsl/node';
@@ -14,6 +13,7 @@ import {
 import { isHostDirectory, logPathOf, sourceFilesOf, withLogReader } from '../common/offline-log.ts';
 import { printJson, stderrLogger } from '../common/output.ts';
 import { showLogProgress, showOfflineProgress, withProgress } from '../common/progress.ts';
+import { withScratchFolder } from './scratch-folder.ts';
 import { importSqliteStore } from './sqlite-store.ts';
 
 /** Creates the state machine of a program that always runs the same one, such as `rsl-server`. */
@@ -97,9 +97,8 @@ export async function replayLog(
   const { acceptMismatchAt, builtIn, skipSlot: skip } = source;
   const snapshots = join(sourceFilesOf(source), 'snapshots');
   // A replay needs an empty store, so each one gets a new directory.
-  let scratch: string | undefined;
-  const getScratch = (): string => (scratch ??= mkdtempSync(join(tmpdir(), 'rsl-replay-')));
-  try {
+  const fallbacks = [...(options.to === undefined ? [] : [dirname(options.to)]), source.data];
+  await withScratchFolder(fallbacks, async (getScratch) => {
     const { describe, stateMachine } = builtIn?.() ?? (await loadMachine(source, getScratch));
     await replay({
       ...options,
@@ -112,9 +111,7 @@ export async function replayLog(
       ...(existsSync(snapshots) && { snapshots }),
       ...(source.backup !== undefined && { snapshots: source.backup }),
     });
-  } finally {
-    if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
-  }
+  });
 }
 
 type CreateStore = (directory: string) => unknown;

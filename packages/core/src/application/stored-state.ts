@@ -15,7 +15,7 @@ import { InvalidOptionError, messageOf, RslError } from '../errors/errors.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { StateMachine, StoredPosition } from '../ports/state-machine.ts';
+import type { StateMachine, StateOwner, StoredPosition } from '../ports/state-machine.ts';
 
 /**
  * The history that a machine stores while it loads the empty state, which is the snapshot of slot
@@ -43,11 +43,12 @@ export type StoredStateStatus = 'in-memory' | 'empty' | 'trusted' | 'provisional
 /** Calls the machine's `open`, if it has one. Throws RSL_INVALID_OPTION for an invalid result. */
 export async function openPosition(
   machine: Pick<StateMachine, 'open'>,
+  owner?: StateOwner,
 ): Promise<OpenedPosition | undefined> {
   if (machine.open === undefined) return undefined;
   let opened;
   try {
-    opened = await machine.open();
+    opened = await machine.open(owner);
   } catch (cause) {
     if (cause instanceof RslError) throw cause;
     const message = `the state machine's open() threw: ${messageOf(cause)}`;
@@ -97,6 +98,19 @@ export class StoredState {
     if (slot >= this.lastLostSlot) return;
     const problem = `includes slot ${this.lastLostSlot}, which the only member's log lacks`;
     throw this.error(`${problem}, so it may be the last copy of that data`);
+  }
+
+  /**
+   * Throws RSL_WRONG_STATE if the history names another group, or another value than the one that
+   * this group has decided in the stored slot. `decidedChecksum` is that value's, if it is known.
+   */
+  checkNotForeign(decidedChecksum: number | undefined): void {
+    if (!this.hasExecuted) return;
+    const { history = '', slot } = this.position;
+    if (!history.startsWith(`${this.#group}/${slot}/`))
+      throw this.error(`belongs to another group than "${this.#group}"`);
+    if (decidedChecksum !== undefined && !this.matches(decidedChecksum))
+      throw this.error("holds commands that this group's log does not have");
   }
 
   /** Records that the machine has loaded a snapshot in place of the state that it reported. */

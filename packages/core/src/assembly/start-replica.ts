@@ -43,6 +43,7 @@ import { closeMachine, closeUnusedMachine, withUnusedMachine } from './machine-u
 import { rawCodec } from '../proposals/raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { SharedTransportReplicaOptions } from './shared-transport.ts';
+import { createStateOwner } from './state-owner.ts';
 import { ReplicaDiagnostics } from '../api/diagnostics.ts';
 import { checkOptionNames } from '../options/suggest.ts';
 
@@ -142,7 +143,9 @@ async function assemble<C, R>(
   try {
     const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
     const configChange = (opened.configChange = options.configChange?.openService(context));
-    const position = await openPosition(stateMachine);
+    const durableStore = options.log.isInMemory === true ? undefined : store;
+    const owner = createStateOwner({ ...context, membership, store: durableStore });
+    const position = await openPosition(stateMachine, owner);
     const instrumentation = createInstrumentation(resolved, clock, logger, context);
     const applicationOptions = {
       ...context,

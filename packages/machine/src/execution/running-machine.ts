@@ -17,6 +17,7 @@ import {
   type Slot,
   type SlotContext,
   type StateMachine,
+  type StateOwner,
   type StoredPosition,
 } from '@rsl/core';
 import { type MulticallTarget, proposeOptionNames } from '@rsl/core/internal';
@@ -78,7 +79,7 @@ export class RunningMachine implements StateMachine {
   readonly changes: ReadSets;
   readonly work = new PendingWork();
   /** These three are defined only for a state on disk. */
-  declare readonly open?: () => Promise<StoredPosition>;
+  declare readonly open?: (owner?: StateOwner) => Promise<StoredPosition>;
   declare readonly watchStore?: (onFault: (error: RslError) => void) => void;
   declare readonly close?: () => Promise<void>;
   readonly #active: ActiveRelease;
@@ -128,7 +129,7 @@ export class RunningMachine implements StateMachine {
       const created = (this.#store = checkStore(createObject('store', store)));
       const savepoints = (this.#state = new StoreTransactions(created));
       this.watchStore = (onFault) => savepoints.watch(onFault);
-      this.open = () => this.#open();
+      this.open = (owner) => this.#open(owner);
       this.close = () => this.#storage.close();
     }
     this.runtimeParts = [...(this.#store?.runtimeParts ?? []), ...(copies.externalVersions ?? [])];
@@ -158,8 +159,8 @@ export class RunningMachine implements StateMachine {
     this.#storage.uncommittedPosition = { slot: this.#slot, version };
   }
 
-  async #open(): Promise<StoredPosition> {
-    const position = await this.#storage.open();
+  async #open(owner: StateOwner | undefined): Promise<StoredPosition> {
+    const position = await this.#storage.open(owner);
     this.releases.stateVersion = position.version;
     this.#slot = position.slot;
     this.#lastBatchSlot = 0;

@@ -8,6 +8,7 @@ import {
   QueryFailedError,
   RslError,
   type StateMachine,
+  type StateOwner,
   type StoredPosition,
 } from '@rsl/core';
 import { applicationVersionMax, incompleteResetHistory } from '@rsl/core/internal';
@@ -89,9 +90,9 @@ export class StateStorage {
   }
 
   /** Only for a state on disk. Returns its position, and reads its pending work. */
-  async open(): Promise<StoredPosition> {
+  async open(owner?: StateOwner): Promise<StoredPosition> {
     const store = this.#state.store as Store;
-    const { slot, version, history } = { ...(await store.open()) };
+    const { slot, version, history } = { ...(await store.open(owner)) };
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, applicationVersionMax);
     // An interrupted `load` may have deleted any part of the work. The next load replaces it all.

@@ -1,6 +1,6 @@
 /** The interface of a state on disk, which each node supplies. See docs/guide/large-state.md. */
 import { types } from 'node:util';
-import { InvalidOptionError, type StoredPosition } from '@rsl/core';
+import { InvalidOptionError, type StateOwner, type StoredPosition } from '@rsl/core';
 import type { NotPromise } from '../definition/synchronous.ts';
 import type { WorkStore } from '../work/work-item.ts';
 
@@ -21,10 +21,11 @@ export interface Store {
   readonly runtimeParts?: readonly string[];
   /**
    * Returns the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history
-   * matches the log, execution resumes after its slot. Otherwise the replica replaces the state
-   * with a snapshot, or fails with RSL_WRONG_STATE if it can get none.
+   * matches the log, execution resumes after its slot. Otherwise the replica **replaces the state**
+   * with a snapshot, unless the history shows that it is another group's. So throw if there is data
+   * without a position, and use `owner` to refuse another member's. Offline tools pass no `owner`.
    */
-  open(): StoredPosition | Promise<StoredPosition>;
+  open(owner?: StateOwner): StoredPosition | Promise<StoredPosition>;
   /** Opens a savepoint, before each command, query, hook and switch of releases. */
   begin(): NotPromise;
   /**

@@ -58,6 +58,14 @@ class StoredGroup extends Group {
     await this.start(id);
   }
 
+  /** Expects the replica to leave `file` alone, and to start once the file is moved away. */
+  async expectRefused(id: number, file: StateFile): Promise<void> {
+    const { commands, position } = file.copy();
+    await expect(this.restart(id, file)).rejects.toMatchObject(wrongState);
+    expect(file).toMatchObject({ commands, position });
+    await this.restart(id, new StateFile());
+  }
+
   async wipe(id: number): Promise<void> {
     await this.stop(id);
     this.disks.set(id, new MemoryDisk());
@@ -101,14 +109,16 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
     // The snapshot holds 3 commands, and the log 6. A sole member refuses a state beyond its log.
     const counts = size === 1 ? [1, 3, 5, 6] : [1, 3, 5, 6, 9];
-    describe.each(counts)("replaces another group's state of %i commands", (count) => {
+    describe.each(counts)("refuses or replaces another group's state of %i commands", (count) => {
       test.each([false, true])('has a snapshot: %s', async (hasSnapshot) => {
         const foreign = await foreignFile(kind, count);
         const group = await new StoredGroup(kind, { size }).createGroup();
         await group.append('a', 3);
         if (hasSnapshot) await group.snapshotsOf(1).saveNow();
         await group.append('b', 3);
-        await group.restart(1, foreign);
+        // Only a history in a decided slot proves that the state is foreign.
+        if (kind.storesHistory && count <= 6) await group.expectRefused(1, foreign);
+        else await group.restart(1, foreign);
         await group.expectCurrent(1);
         await group.append('c', 2);
       });

@@ -1,0 +1,42 @@
+/** A store needs no other writable folder than its own. */
+import { rmSync, statSync, utimesSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createFolder, TestStore } from '../fixture.ts';
+
+/** These rows exceed the cache of 16 MB, so a sort spills to a file. */
+const rows = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 200)
+  SELECT printf('%.*c', 100000, 'x') || i AS a FROM n`;
+
+/** SQLite deletes a temporary file at once, but creating it changes the time of its folder. */
+function createsFileIn(folder: string, run: () => unknown): boolean {
+  utimesSync(folder, 0, 0);
+  run();
+  return statSync(folder).mtimeMs > 0;
+}
+
+function createStore(): TestStore {
+  const store = new TestStore(join(createFolder(), "it's"));
+  store.command('CREATE TABLE t (a)', 'INSERT INTO t VALUES (zeroblob(200000))');
+  return store;
+}
+const update = "UPDATE t SET a = printf('%.*c', 200000, 'x')";
+
+test.each([
+  ['the savepoint of an update', update],
+  ['a sort', `SELECT count(*) FROM (${rows} GROUP BY a)`],
+  ['a temporary index', `SELECT count(DISTINCT a) FROM (${rows})`],
+])('%s uses the folder of the database, also after another store has gone', async (_, sql) => {
+  const [store, other] = [createStore(), createStore()];
+  await other.db.close();
+  rmSync(dirname(other.file), { recursive: true });
+  expect(createsFileIn(dirname(store.file), () => store.command(sql))).toBe(true);
+});
+
+test('SQLITE_TMPDIR chooses another folder', () => {
+  const folder = createFolder();
+  vi.stubEnv('SQLITE_TMPDIR', folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const store = createStore();
+  expect(createsFileIn(folder, () => store.command(update))).toBe(true);
+});
