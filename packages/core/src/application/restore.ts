@@ -48,7 +48,9 @@ export async function restoreState(
   const { stored } = runner;
   const { position } = stored;
   const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
-  stored.checkNotForeign(position.slot <= decidedThrough ? checksum : undefined);
+  // The vote of a sole member decides a slot.
+  const isDecided = position.slot <= decidedThrough || membership?.members.length === 1;
+  stored.checkNotForeign(isDecided ? checksum : undefined);
   if (checksum !== undefined && stored.matches(checksum)) stored.status = 'trusted';
   const wasUntrusted = stored.status === 'untrusted';
   // A state that was being emptied is not a copy of any slot, whatever slot it reports.

@@ -58,6 +58,12 @@ class StoredGroup extends Group {
     await this.start(id);
   }
 
+  hasRecordedDecisions(id: number): boolean {
+    const { slot } = this.file(id).position;
+    const { records } = this.disks.get(id) as MemoryDisk;
+    return records.some((record) => record.kind === 'decided-through' && record.slot >= slot);
+  }
+
   /** Expects the replica to leave `file` alone, and to start once the file is moved away. */
   async expectRefused(id: number, file: StateFile): Promise<void> {
     const { commands, position } = file.copy();
@@ -116,6 +122,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
         await group.append('a', 3);
         if (hasSnapshot) await group.snapshotsOf(1).saveNow();
         await group.append('b', 3);
+        await group.until('the decisions are recorded', () => group.hasRecordedDecisions(1));
         // Only a history in a decided slot proves that the state is foreign.
         if (kind.storesHistory && count <= 6) await group.expectRefused(1, foreign);
         else await group.restart(1, foreign);
@@ -215,12 +222,13 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test('loads the snapshot again after a crash in the middle of a load', async () => {
-    const foreign = Object.assign(await foreignFile(kind, 5), { interruptsLoad: true });
     const group = await new StoredGroup(kind, { size: 1 }).createGroup();
-    await group.append('a', 3);
+    await group.append('a', 1);
+    const older = Object.assign(group.file(1).copy(), { interruptsLoad: true });
+    await group.append('more', 2);
     await group.snapshotsOf(1).saveNow();
     await group.append('b', 3);
-    await expect(group.restart(1, foreign)).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
+    await expect(group.restart(1, older)).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
     await group.restart(1);
     await group.expectCurrent(1);
   });
@@ -238,7 +246,8 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     group.acknowledged.length = 2;
     await group.restart(1, new StateFile());
     await group.append('b', count);
-    await group.restart(1, abandoned);
+    if (kind.storesHistory) await group.expectRefused(1, abandoned);
+    else await group.restart(1, abandoned);
     await group.append('c', 2);
   });
 
@@ -332,7 +341,8 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
   test.each([1, 2])('stays correct under random faults, with seed %i', async (seed) => {
     const random = new SeededRandom(seed);
-    const files = [await foreignFile(kind, 2), await foreignFile(kind, 15), new StateFile()];
+    const foreignFiles = [await foreignFile(kind, 2), await foreignFile(kind, 15)];
+    const files = [...foreignFiles, new StateFile()];
     const group = new StoredGroup(kind);
     group.snapshotOverrides = { retainSlots: random.pick([0, 100]), spareSnapshots: 0 };
     await group.createGroup();
@@ -343,7 +353,12 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       files.push(group.file(id).copy());
       await group.stop(id);
       await group.append(`while down ${round}.`, random.nextInt(3));
-      await group.restart(id, random.pick(files).copy());
+      const file = random.pick(files);
+      await group.restart(id, file.copy()).catch((error: unknown) => {
+        expect(foreignFiles).toContain(file);
+        expect(error).toMatchObject(wrongState);
+        return group.restart(id, new StateFile());
+      });
       await group.expectCurrent(id);
     }
   });

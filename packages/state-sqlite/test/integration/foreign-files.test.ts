@@ -6,11 +6,13 @@ import { restoreBackup, silentLogger, startNode } from '@rsl/node';
 import { SqliteStore } from '@rsl/state-sqlite';
 import Database from 'better-sqlite3';
 import getPort from 'get-port';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { createFolder, machine } from '../fixture.ts';
 
 const patiently = { timeoutMs: 60_000 };
 const log = { sync: 'none', segmentBytes: 256 * 1024 } as const;
+/** A sole member then elects itself at once. */
+const timings = { heartbeatMs: 10, electionTimeoutMsMin: 40, electionTimeoutMsMax: 50 };
 const newFile = (): string => join(createFolder(), 'state.sqlite');
 const rowsOf = (text: string) => ['CREATE TABLE t (a)', `INSERT INTO t VALUES ('${text}')`];
 const select = 'SELECT a FROM t';
@@ -21,7 +23,7 @@ async function createMember({ dataDir = createFolder(), group = 'default', id = 
   return async (file: string) => {
     const store = () => new SqliteStore(file);
     const options = { machine, store, log, id, group, members, dataDir, logger: silentLogger };
-    const node = await startNode({ ...options, isolation: 'inline' });
+    const node = await startNode({ ...options, timings, isolation: 'inline' });
     onTestFinished(() => node.close());
     if (node.status().configuration === 0) await node.createGroup(patiently);
     return node;
@@ -108,23 +110,30 @@ const foreignFiles: [string, RegExp, (file: string) => unknown][] = [
   ],
 ];
 
-describe.each(foreignFiles)('%s', (_, advice, create) => {
-  test('is refused unchanged at the first start and later, until it is moved', async () => {
-    const [file, start] = [newFile(), await createMember()];
-    await create(file);
+test.each(foreignFiles)('%s is refused unchanged, until it is moved', async (_, advice, create) => {
+  const [file, start] = [newFile(), await createMember()];
+  await create(file);
+  const before = describeFolder(dirname(file));
+  await expect(start(file)).rejects.toThrow(advice);
+  expect(describeFolder(dirname(file))).toEqual(before);
+  fs.renameSync(dirname(file), join(createFolder(), 'away'));
+  await start(file);
+});
+
+test("a member's snapshot replaces no other database, and rebuilds its own", async () => {
+  const [ofProgram, ofGroup, start] = [newFile(), newFile(), await createMember()];
+  const first = await start(newFile());
+  await first.commands.run(rowsOf('own'), patiently);
+  await first.snapshots.saveNow();
+  await first.close();
+  write(ofProgram, table);
+  await (await runOther(ofGroup)).close();
+  for (const file of [ofProgram, ofGroup]) {
     const before = describeFolder(dirname(file));
-    await expect(start(file)).rejects.toThrow(advice);
-
-    const first = await start(newFile());
-    await first.commands.run(rowsOf('own'), patiently);
-    await first.snapshots.saveNow();
-    await first.close();
-    await expect(start(file)).rejects.toThrow(advice);
+    await expect(start(file)).rejects.toMatchObject({ code: 'RSL_WRONG_STATE' });
     expect(describeFolder(dirname(file))).toEqual(before);
-
-    fs.renameSync(dirname(file), join(createFolder(), 'away'));
-    expect(await (await start(file)).queries.all(select, patiently)).toEqual([{ a: 'own' }]);
-  });
+  }
+  expect(await (await start(newFile())).queries.all(select, patiently)).toEqual([{ a: 'own' }]);
 });
 
 test('a member goes on while another is refused its database', async () => {
