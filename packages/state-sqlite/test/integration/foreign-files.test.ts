@@ -12,7 +12,7 @@ import { createFolder, machine } from '../fixture.ts';
 const patiently = { timeoutMs: 60_000 };
 const log = { sync: 'none', segmentBytes: 256 * 1024 } as const;
 /** A sole member then elects itself at once. */
-const timings = { heartbeatMs: 10, electionTimeoutMsMin: 40, electionTimeoutMsMax: 50 };
+const timings = { heartbeatMs: 10, electionTimeoutMsMin: 100 };
 const newFile = (): string => join(createFolder(), 'state.sqlite');
 const rowsOf = (text: string) => ['CREATE TABLE t (a)', `INSERT INTO t VALUES ('${text}')`];
 const select = 'SELECT a FROM t';
