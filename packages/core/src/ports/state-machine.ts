@@ -43,6 +43,17 @@ export interface StoredPosition {
   readonly history?: string | undefined;
 }
 
+/** The member that opens a state on disk. Lets the state refuse every other member. */
+export interface StateOwner {
+  /** An opaque text. Store it once `check` has passed, and keep it through loads. Do not save it. */
+  readonly id: string;
+  /**
+   * Throws RSL_WRONG_STATE unless the stored `id` is this member's. Call it before you change
+   * anything. `location` names the state in the message, as the path of its file does.
+   */
+  check(storedId: string, location: string): void;
+}
+
 /** The commands of one slot. */
 export interface Batch extends SlotContext {
   /** The number of commands; 0 if the batch only advances time. */
@@ -263,11 +274,12 @@ export interface StateMachine {
    * state reflects (0 if none), together with that slot's `history` and, optionally, its `version`.
    * A bare slot number is a position without a history.
    *
-   * If the history matches the log, execution resumes after that slot. Otherwise the replica calls
-   * `load` and executes the later slots again, or fails with RSL_WRONG_STATE if it can get no
-   * snapshot. See docs/guide/large-state.md.
+   * If the history matches the log, execution resumes after that slot. If it is another group's,
+   * the replica fails with RSL_WRONG_STATE. Otherwise it calls `load` and executes the later slots
+   * again, or fails in the same way if it can get no snapshot. Offline tools pass no `owner`. See
+   * docs/guide/large-state.md.
    */
-  open?(): Promise<Slot | (Partial<StoredPosition> & { readonly slot: Slot })>;
+  open?(owner?: StateOwner): Promise<Slot | (Partial<StoredPosition> & { readonly slot: Slot })>;
   /**
    * Called once the replica has started. Call `onFault` if the machine's own store turns out to be
    * unusable between slots, as in a query. The replica then stops with that error.
