@@ -147,7 +147,7 @@ function checkAccess(file: string): void {
   const remedy = isOfOther
     ? `another account, such as root, has created them: run \`sudo chown ${uid} ${list}\``
     : 'make them writable, on a file system that is not read-only';
-  const advice = `Check the path of the SqliteStore. If that is meant for this node alone, ${remedy}`;
+  const advice = `Check the store's path. If that is meant for this node alone, ${remedy}`;
   throw new RslError('RSL_STORAGE_UNUSABLE', `this account cannot write ${list}. ${advice}`);
 }
 

@@ -30,7 +30,7 @@ import type {
   SnapshotsServiceContext,
 } from '../ports/optional-parts.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
+import type { StateMachine, StateOwner } from '../ports/state-machine.ts';
 import { closeResources } from './close-resources.ts';
 import {
   type EngineHost,
@@ -143,9 +143,7 @@ async function assemble<C, R>(
   try {
     const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
     const configChange = (opened.configChange = options.configChange?.openService(context));
-    const durableStore = options.log.isInMemory === true ? undefined : store;
-    const owner = createStateOwner({ ...context, membership, store: durableStore });
-    const position = await openPosition(stateMachine, owner);
+    const position = await openPosition(stateMachine, ownerOf(host, options));
     const instrumentation = createInstrumentation(resolved, clock, logger, context);
     const applicationOptions = {
       ...context,
@@ -184,6 +182,11 @@ async function assemble<C, R>(
     await close(asRslError(error)).catch(() => {});
     throw error;
   }
+}
+
+function ownerOf<C, R>(host: EngineHost, { group, log, self }: ReplicaOptions<C, R>): StateOwner {
+  const { membership, store } = host.log;
+  return createStateOwner({ group, self, membership, store: log.isInMemory ? undefined : store });
 }
 
 function restore(

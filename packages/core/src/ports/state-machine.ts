@@ -45,7 +45,7 @@ export interface StoredPosition {
 
 /** The member that opens a state on disk. Lets the state refuse every other member. */
 export interface StateOwner {
-  /** An opaque text. Store it once `check` has passed, and keep it through loads. Do not save it. */
+  /** An opaque text. Store it once `check` has passed. Keep it through loads, and out of saves. */
   readonly id: string;
   /**
    * Throws RSL_WRONG_STATE unless the stored `id` is this member's. Call it before you change
