@@ -10,6 +10,7 @@ import {
   type StoredValue,
 } from '@rsl/core/protocol';
 import type { CopyStatus } from '@rsl/storage';
+import { DeletedSegments } from './read/deleted-segments.ts';
 import { LogState } from './read/log-state.ts';
 import { closedError } from './write/errors.ts';
 import type { LogComponents, TestOverrides } from './write/log-components.ts';
@@ -37,6 +38,7 @@ export class FileLogStore implements LogStore {
   readonly #components: LogComponents<LogState>;
   readonly #state: LogState;
   readonly #reader: LogReader;
+  readonly #deleted: DeletedSegments;
   readonly #positionAtOpen: number;
   /** Whether the log appears to have been copied, for example from a backup. */
   #copyStatus: CopyStatus;
@@ -46,6 +48,8 @@ export class FileLogStore implements LogStore {
     this.#components = components;
     this.#state = components.state;
     this.#reader = new LogReader(components.state);
+    const { context, directory, state } = components;
+    this.#deleted = new DeletedSegments(directory, state, context.logger);
     this.#positionAtOpen = components.state.position;
     this.#copyStatus = components.copyStatus;
   }
@@ -143,6 +147,10 @@ export class FileLogStore implements LogStore {
       copyStatus: this.#copyStatus,
       mode: `file, ${describeSync(options.sync)}`,
     };
+  }
+
+  pollLostThrough(): Slot {
+    return this.#deleted.poll();
   }
 
   /** Leaves `bytes` of disk space free for snapshots, if the log is on `volume`. */

@@ -88,7 +88,7 @@ export type SnapshotRequest =
   | { readonly kind: 'commit' }
   /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** Asks for a save, because a peer needs `neededSlot` and no local snapshot includes it yet. */
+  /** Asks for a save, because a peer or a restart needs `neededSlot`, and no snapshot has it. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
   /** The log is filling up. `SpacePressure` defines the levels. */
   | {

@@ -212,5 +212,6 @@ function protocolServicesOf(
     firstUsableSnapshotSlot: () => repair.firstUsableSnapshotSlot(releases.firstUsableSnapshotSlot),
     arePeersInDoubt: () => repair.arePeersInDoubt,
     logUsage: () => logSpace.usage,
+    pollLogLostThrough: () => parts.log.pollLostThrough?.() ?? 0,
   };
 }

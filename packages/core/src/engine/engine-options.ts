@@ -22,6 +22,7 @@ export type ProtocolServices = Pick<
   | 'firstUsableSnapshotSlot'
   | 'links'
   | 'logUsage'
+  | 'pollLogLostThrough'
   | 'pollUnconfirmed'
   | 'pollUnfitness'
 > & { readonly gate: ExecutionGate };

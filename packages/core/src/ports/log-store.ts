@@ -170,6 +170,12 @@ export interface LogStore {
    */
   leaveSpaceForSnapshots?(volume: string, bytes: number): void;
   /**
+   * Returns the last slot that is known to be lost because another program has deleted a file, or
+   * 0, and starts another check in the background. The replica calls it about once a second, and
+   * saves a snapshot that covers the slot. A log that cannot open even then may omit it.
+   */
+  pollLostThrough?(): Slot;
+  /**
    * True if `store` is the ID of an earlier log of this replica that was discarded on purpose, as
    * opposed to lost. A replica without a group then does not join a group that lists `store`, so
    * that a deleted group cannot take over its replacement. A log that cannot be deleted omits this.

@@ -95,6 +95,8 @@ export interface WrapperContext {
   readonly groupSettings: () => GroupSettings;
   /** Returns the size and the free space of the log, as of the last tick. */
   readonly logUsage: () => LogUsage;
+  /** Calls `LogStore.pollLostThrough`. */
+  readonly pollLogLostThrough?: () => Slot;
 }
 
 /** Why a replica does not count as able to vote. */

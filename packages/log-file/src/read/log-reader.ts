@@ -175,7 +175,10 @@ export async function readChunk({ segment, values, end }: Chunk): Promise<Stored
 
 export async function readRange(file: string, from: number, to: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(to - from);
-  const handle = await fs.open(file, 'r');
+  const handle = await fs.open(file, 'r').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+    throw new CorruptionError(file, from, 'the file was deleted while in use');
+  });
   try {
     for (let filledBytes = 0; filledBytes < bytes.length; ) {
       const { bytesRead } = await handle.read(

@@ -255,6 +255,11 @@ export class SegmentPool {
     this.#renamingBytes += recycledBytes;
     this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
       this.#renamingBytes -= recycledBytes;
+      // If another program has deleted the file, there is nothing left to recycle.
+      if (spare !== undefined && error?.code === 'ENOENT') {
+        this.#resumeAcquire();
+        return this.#writer.run({ kind: 'retire', file, spare: undefined, isUrgent }, done);
+      }
       if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
       else if (error === undefined && isUrgent) disk.deductFromFreeBytes(-bytes);
       // Space was freed, so the next preallocation may succeed.

@@ -50,6 +50,24 @@ test('a restore for new code adds the new fields', async () => {
   expect(await node.queries.read()).toMatchObject({ admins: [], limit: 3 });
 });
 
+test.each([
+  ['retains', {}],
+  ['truncates', { retainBytes: 0, retainSlots: 0 }],
+])('a sole member that %s its log survives deleted log files', async (_, snapshots) => {
+  const app = new TestApp();
+  const code = machineSource('argument?.length');
+  const node = await app.startMachine((await app.deploy(code)).machine, { snapshots });
+  for (let i = 0; i < 8; i += 1) await node.commands.run('x'.repeat(100_000));
+  const folder = join(app.dataDir, 'log');
+  const segments = fs.readdirSync(folder).filter((name) => name.endsWith('.log'));
+  expect(segments.length).toBeGreaterThan(2);
+  for (const name of segments.sort().slice(0, -1)) fs.rmSync(join(folder, name));
+  await expect.poll(() => node.snapshots.list.length, { timeout: 60_000 }).toBe(1);
+  await node.commands.run('x'.repeat(100_000));
+  await node.close();
+  expect(await (await app.start(code)).queries.read()).toEqual(Array(9).fill(100_000));
+});
+
 test('a deploy works after the releases and snapshots of a running node were deleted', async () => {
   const app = new TestApp();
   const node = await app.start(machineSource('1'));

@@ -219,9 +219,19 @@ export class SnapshotProtocol implements Protocol {
       nowMs,
     );
     const isSpaceLow = this.#pressure.onTick(this.#dataNotInSnapshot, nowMs, this.#out);
-    if (isSpaceLow || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs)
+    if (isSpaceLow || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) {
       this.#truncateLog(nowMs);
+      this.#saveIfLogIsLost();
+    }
     if (this.#pressure.isFull) this.#fetchIfUnableToSave(nowMs);
+  }
+
+  /** A restart cannot replay deleted log files, so a snapshot must cover their slots. */
+  #saveIfLogIsLost(): void {
+    const neededSlot = this.#context.pollLogLostThrough?.() ?? 0;
+    const isCovered = neededSlot <= (this.#server.snapshots[0]?.slot ?? 0);
+    if (!isCovered && neededSlot <= this.#inner.view.executedThrough)
+      this.#out.sendToApplication({ kind: 'save-needed', neededSlot });
   }
 
   /**
