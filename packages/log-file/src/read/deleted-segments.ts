@@ -1,4 +1,4 @@
-/** Notices finished log files (*segments*) that another program has deleted while the log is open. */
+/** Notices older log files (*segments*) that another program deletes while the log is open. */
 import fs from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { Logger, Slot } from '@rsl/core';
