@@ -1,6 +1,7 @@
 /** Opens the log, transport and protocol wrappers, then starts the engine (event loop). */
 import type { LeaseOptions } from '../api/replica-options.ts';
 import { noOutcomes } from '../codec/recorded-outcomes.ts';
+import { copiedLogError } from '../errors/copied-log.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
@@ -68,18 +69,16 @@ export async function openEngineResources(
   }
 }
 
-/**
- * Opens and recovers the log. If the log's files are a copy, changes its store ID (the random ID by
- * which peers recognize the log), so that the replica becomes a new acceptor.
- */
+/** Opens and recovers the log. Refuses a copy, which could take the place of its original. */
 async function openLog(
   factory: Factory<LogStore>,
   context: OpenContext,
 ): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
-  const log = await factory.open(context);
+  const log = await factory.open({ ...context, refusesCopies: true });
   try {
     const recovered = await recoverLog(log);
     const { copyStatus, store } = recovered.info;
+    if (copyStatus === 'copied') throw copiedLogError(factory.location ?? 'the log');
     if (copyStatus === 'device-changed') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
@@ -88,23 +87,17 @@ async function openLog(
       const message = 'the log has lost votes; abstaining in their slots until peers repair them';
       context.logger.warn({ store, slots: lostVoteCount }, message);
     }
-    const wereFilesCopied = copyStatus === 'copied';
-    if (!wereFilesCopied) return { log, recovered };
-    // The original files may still be in use, and two voters must never share a store ID.
-    await log.changeStoreId();
-    await log.close();
-    context.logger.warn({ store }, 'log files were copied; rejoining as a non-voter');
+    return { log, recovered };
   } catch (error) {
     await log.close().catch(() => undefined);
     throw error;
   }
-  // Reopen the log under its new store ID.
-  return openLog(factory, context);
 }
 
 export interface EngineOptions {
   readonly timings: Timings;
   readonly peers: readonly PeerAddress[];
+  readonly expectedAddresses?: readonly string[] | undefined;
   readonly lease: LeaseOptions | undefined;
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
@@ -122,7 +115,7 @@ export function createEngine(
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
-  const { peers, lease, runId, installed, offers } = options;
+  const { peers, expectedAddresses, lease, runId, installed, offers } = options;
   const timings = { ...options.timings };
   const electionState = { policy: options.policy, timings };
   const { created: isNewStore, store } = recovered.info;
@@ -171,7 +164,8 @@ export function createEngine(
   const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
   const state = { log, recovered, skipPlan, installed, offers, userData, electionState };
   const detectSuspends = lease !== undefined;
-  return new LocalEngine({ ...common, ...deps, ...state, createProtocolFactory, detectSuspends });
+  const rest = { createProtocolFactory, detectSuspends, expectedAddresses };
+  return new LocalEngine({ ...common, ...deps, ...state, ...rest });
 }
 
 /**

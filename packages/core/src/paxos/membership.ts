@@ -5,7 +5,7 @@ import type { Slot } from './slot.ts';
 export type ReplicaId = number;
 
 /**
- * Identifies a store (a replica's log): 16 random lower-case hex digits. A wiped or copied log gets
+ * Identifies a store (a replica's log): 16 random lower-case hex digits. A wiped log gets
  * a new ID.
  */
 export type StoreId = string;

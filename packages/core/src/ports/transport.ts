@@ -17,7 +17,7 @@ export interface LocalIdentity {
   /** The name of the group. */
   readonly group: string;
   readonly id: ReplicaId;
-  /** The store ID: the random ID of this replica's log. A wiped or copied log gets a new ID. */
+  /** The store ID: the random ID of this replica's log. A wiped log gets a new ID. */
   readonly store: StoreId;
   /** Chosen at random on each start, to distinguish processes with the same `id` and `store`. */
   readonly instance: number;

@@ -60,17 +60,15 @@ test('detects a rollback to a copy from before group creation', async () => {
   await until('replica 3 to rejoin', () => rejoined.status().state === 'non-voter');
 });
 
-test('copied log files get a new store ID at startup', async () => {
-  // The original may still be running, and two replicas with one store ID could vote twice.
+test('a replica refuses copied log files, at every start', async () => {
   cluster = await new Cluster().createGroup();
-  await propose('before');
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
   const { store } = disk;
   disk.copyStatus = 'copied';
-  const copy = await cluster.start(3);
-  expect(copy.status().store).not.toBe(store);
-  await until('replica 3 to rejoin', () => copy.status().state === 'non-voter');
+  for (const _ of [1, 2])
+    await expect(cluster.start(3)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  expect(disk.store).toBe(store);
 });
 
 test('log files keep their store ID if only the device number has changed', async () => {

@@ -117,8 +117,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const copyStatus = compareFileIds(header.fileId, fileId);
-  // The caller gives a copied log a new store ID (its identity as an acceptor). Skip segments with
-  // an older ID, so that the same copy is not reported at every start.
+  // A log with a new store ID (its identity as an acceptor) is no longer a copy, so skip the
+  // segments with an older ID.
   if (copyStatus !== 'original' && header.store === identity.store)
     copiedSegments.set(segment, copyStatus);
   return segment;

@@ -149,7 +149,7 @@ export class DataLossFaults {
       this.#recordLoss('storeRollback', victim);
       victim.expectedErrorCodes.add('RSL_STORE_ROLLBACK');
       victim.kill();
-      victim.data.restore(copy, this.#random.pick(['revert', 'revert', 'copy']));
+      victim.data.restore(copy, 'revert');
       lossBudget.recordWipe(id);
       this.#context.scheduleRestart(victim, 20 + this.#random.nextInt(2_000));
       return victim;
