@@ -112,6 +112,11 @@ export class SqliteStore implements Store {
     this.#file = resolve(file.trim());
   }
 
+  /** The absolute path of the database. */
+  get location(): string {
+    return this.#file;
+  }
+
   /** Runs one statement. Returns how many rows it has itself inserted, updated or deleted. */
   run(sql: string, ...parameters: SqlParameter[]): number {
     const values = bindParameters(parameters);

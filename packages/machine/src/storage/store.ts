@@ -19,6 +19,8 @@ export interface Store {
    * between voters, answers wait until a quorum has the same outcome. It is read before `open`.
    */
   readonly runtimeParts?: readonly string[];
+  /** The absolute path of the store's files. Before `open`, a node may refuse one in memory. */
+  readonly location?: string;
   /**
    * Returns the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history
    * matches the log, execution resumes after its slot. Otherwise the replica **replaces the state**

@@ -63,6 +63,7 @@ export function fileSnapshots(
   return {
     coreModuleUrl, // Lets the replica check that this package uses the same copy of `@rsl/core`.
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
+    location: path.resolve(directory),
   };
 }
 
