@@ -125,16 +125,13 @@ test('reports a copy until it is opened with moved: true (S2a)', async () => {
   }
 });
 
-test.skipIf(!fs.existsSync('/dev/shm'))(
-  'refuses a file in memory unless it is allowed',
-  async () => {
-    const file = createTempFilePath();
-    const refusal = { code: 'RSL_DEVICE_UNAVAILABLE', message: expect.stringContaining('reboot') };
-    const open = (allowMemoryStorage?: boolean) =>
-      openLog(file, { bytes: MiB, allowMemoryStorage });
-    await expect(open()).rejects.toMatchObject(refusal);
-    expect(fs.existsSync(file)).toBe(false);
-    await (await open(true)).close();
-    await expect(open()).rejects.toMatchObject(refusal);
-  },
-);
+test('refuses a file in memory unless it is allowed', async ({ skip }) => {
+  if (!fs.existsSync('/dev/shm')) skip('needs /dev/shm');
+  const file = createTempFilePath();
+  const refusal = { code: 'RSL_DEVICE_UNAVAILABLE', message: expect.stringContaining('reboot') };
+  const open = (allowMemoryStorage?: boolean) => openLog(file, { bytes: MiB, allowMemoryStorage });
+  await expect(open()).rejects.toMatchObject(refusal);
+  expect(fs.existsSync(file)).toBe(false);
+  await (await open(true)).close();
+  await expect(open()).rejects.toMatchObject(refusal);
+});

@@ -71,22 +71,22 @@ async function listenAs(directory: string, name: string) {
   return { server, link: () => fs.linkSync(join(directory, 'other'), join(directory, name)) };
 }
 
-test.skipIf(process.platform !== 'linux')(
-  'yields to a contender that links first, and leaves nothing once that one has died',
-  async () => {
-    const directory = fs.mkdtempSync(join(tmpdir(), 'rsl-lock-'));
-    onTestFinished(() => fs.rmSync(directory, { recursive: true }));
-    const other = await listenAs(directory, 'lock.1');
-    const { linkSync } = fs;
-    vi.spyOn(fs, 'linkSync').mockImplementationOnce((from, to) => {
-      other.link();
-      linkSync(from, to);
-    });
-    await expect(lockDirectory(directory)).rejects.toThrow('is used by process 1;');
-    expect(fs.readdirSync(directory).sort()).toEqual(['lock.1', 'other']);
+test('yields to a contender that links first, and leaves nothing once that one has died', async ({
+  skip,
+}) => {
+  if (process.platform !== 'linux') skip('needs Linux');
+  const directory = fs.mkdtempSync(join(tmpdir(), 'rsl-lock-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const other = await listenAs(directory, 'lock.1');
+  const { linkSync } = fs;
+  vi.spyOn(fs, 'linkSync').mockImplementationOnce((from, to) => {
+    other.link();
+    linkSync(from, to);
+  });
+  await expect(lockDirectory(directory)).rejects.toThrow('is used by process 1;');
+  expect(fs.readdirSync(directory).sort()).toEqual(['lock.1', 'other']);
 
-    await new Promise((resolve) => other.server.close(resolve));
-    await (await lockDirectory(directory)).release();
-    expect(fs.readdirSync(directory)).toEqual([]);
-  },
-);
+  await new Promise((resolve) => other.server.close(resolve));
+  await (await lockDirectory(directory)).release();
+  expect(fs.readdirSync(directory)).toEqual([]);
+});

@@ -1,5 +1,4 @@
 /** Tests the refusal of files in memory. */
-import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkMemoryStorage } from './log-store.ts';
 
@@ -7,11 +6,12 @@ const local = { host: '127.0.0.1', port: 1 };
 const exposed = { host: '0.0.0.0', port: 1 };
 const inMemory = { data: '/dev/shm/rsl-missing/data', listen: local, client: local };
 
-test.skipIf(!existsSync('/dev/shm')).each([
+test.for([
   ['--data', { listen: exposed }],
   ['--data', { client: exposed }],
   ['--log', { log: '/dev/shm/rsl-missing.log' }],
-])('refuses %s in memory with %o, unless that is allowed', (option, flags) => {
+])('refuses %s in memory with %o, unless that is allowed', ([option, flags], { skip }) => {
+  if (process.platform !== 'linux') skip('needs Linux');
   expect(() => checkMemoryStorage(inMemory)).not.toThrow();
   const settings = { ...inMemory, ...flags };
   expect(() => checkMemoryStorage(settings)).toThrow(new RegExp(`${option}.* is in memory`));
