@@ -1,7 +1,7 @@
 /** The part of a state machine that answers the queries and watches of clients. */
 import { isNativeError } from 'node:util/types';
 import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine } from '@rsl/core';
-import { ExceptionLogLimit } from '@rsl/core/protocol';
+import { argumentOf, errorForLog, ExceptionLogLimit } from '@rsl/core/protocol';
 import type { MachineInstance, ResentQuery } from '@rsl/machine';
 import { checkQueryResult } from '../protocol/query-batch.ts';
 import { workSliceMs } from './budgets/work-share.ts';
@@ -73,7 +73,7 @@ export class Queries {
     const { cause, query } = error instanceof QueryFailedError ? error : {};
     const isException = query !== undefined || !(error instanceof RslError);
     if (isException && this.#logLimit.tryLog(query, this.#clock.nowMs())) {
-      const err = isNativeError(cause) ? cause : error;
+      const err = errorForLog(isNativeError(cause) ? cause : error, argumentOf(error));
       this.#logger.warn({ query, err }, 'a query failed with an exception');
     }
     throw error;

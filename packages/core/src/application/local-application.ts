@@ -11,6 +11,7 @@ import { type GroupRelease, isRetriedWith, releaseStampOf } from '../codec/group
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import { CommandExceptionError, OverloadedError, RslError } from '../errors/errors.ts';
+import { argumentOf, errorForLog } from '../errors/error-for-log.ts';
 import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
 import { logFullError } from '../errors/log-full.ts';
 import { missingReleaseError } from '../errors/missing-release.ts';
@@ -469,7 +470,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     const command = named?.command;
     if (!live || !this.#exceptionLogLimit.tryLog(command, clock.nowMs())) return;
     // Log the exception itself if it has a stack, because few loggers follow `cause`.
-    const err = isNativeError(named?.cause) ? named.cause : error;
+    const err = errorForLog(isNativeError(named?.cause) ? named.cause : error, argumentOf(error));
     logger.warn({ command, slot, code, err, total }, 'a command failed with an exception');
   }
 

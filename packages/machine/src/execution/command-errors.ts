@@ -11,7 +11,7 @@ import {
   type Slot,
   type SlotContext,
 } from '@rsl/core';
-import { commandUnreadableError } from '@rsl/core/protocol';
+import { commandUnreadableError, withArgument } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
 import { errorOfRefusal } from '../codec/refusals.ts';
 import { GuardError, type Mistake } from '../guards/guard-error.ts';
@@ -90,17 +90,18 @@ export function pushException(
   slot: Slot,
   codec: ResultEncoder,
   results: BatchResults,
+  args?: unknown,
 ): void {
   // `instanceof` alone would throw for a revoked proxy.
   if (types.isNativeError(exception) && exception instanceof UnsupportedValueError) {
-    results.recordError(exception.code, exception);
+    results.recordError(exception.code, withArgument(exception, args));
     return results.push(codec.encodeResult(resultKinds.unsupportedValue, exception.message));
   }
   // Leave out the exception's message, which varies with the Node version and the bundler. Both the
   // result and the recorded error must be the same on all replicas: sessions cache results in the
   // replicated state, and replicas compare their errors.
   const error = new CommandExceptionError(command, slot, { cause: exception });
-  results.recordError(errorNameOf(exception) ?? error.code, error);
+  results.recordError(errorNameOf(exception) ?? error.code, withArgument(error, args));
   const mistake = mistakeOf(exception);
   const fields = { command, slot, ...(mistake && { mistake }) };
   results.push(codec.encodeResult(resultKinds.exception, fields), error);

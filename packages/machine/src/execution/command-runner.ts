@@ -223,7 +223,7 @@ export class CommandRunner {
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
       else if (refusal === undefined)
-        pushException(exception, handler.name, batch.slot, this.#codec, results);
+        pushException(exception, handler.name, batch.slot, this.#codec, results, args);
       else {
         results.recordError(refusal.code);
         results.push(refusal.bytes);

@@ -1,6 +1,7 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
 import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
 import { type PacedQueries, readConfirmed } from '@rsl/core/internal';
+import { withArgument } from '@rsl/core/protocol';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
   applicationErrorOf,
@@ -123,7 +124,7 @@ export class QueryRunner {
       try {
         result = checkSynchronous(name, this.#withPatches(runInTime));
       } catch (cause) {
-        throw this.#queryErrorOf(name, cause);
+        throw withArgument(this.#queryErrorOf(name, cause), args);
       }
       try {
         return detach(result);

@@ -13,6 +13,7 @@ import {
   ExceptionLogLimit,
   resolveLogger,
   systemClock,
+  errorForLog,
 } from '@rsl/core/protocol';
 import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
@@ -615,9 +616,11 @@ export class LeaderEffectRunner implements EffectRunner {
     this.#logger.error({ ...fields, setAsideId: effect.id }, message);
   }
 
-  #onTimerFailed({ id, name }: WorkItem, err: unknown): void {
+  #onTimerFailed(timer: WorkItem, exception: unknown): void {
+    const { id, name } = timer;
     this.#deferUpdate();
     if (!this.#logLimit.tryLog(`timer ${name}`, this.#clock.nowMs())) return;
+    const err = errorForLog(exception, payloadOf(timer));
     const fields = { event: 'timer-set-aside', command: name, setAsideId: id, err };
     this.#logger.error(fields, 'a timer or sessionEnded failed, and is set aside');
   }
@@ -652,6 +655,8 @@ export class LeaderEffectRunner implements EffectRunner {
 
   #warn(event: string, effect: WorkItem, fields: object, message: string): void {
     if (!this.#logLimit.tryLog(effect.name, this.#clock.nowMs())) return;
-    this.#logger.warn({ event, effect: effect.name, id: this.#idOf(effect), ...fields }, message);
+    const error = 'err' in fields && { err: errorForLog(fields.err, payloadOf(effect)) };
+    const id = this.#idOf(effect);
+    this.#logger.warn({ event, effect: effect.name, id, ...fields, ...error }, message);
   }
 }
