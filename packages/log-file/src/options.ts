@@ -1,6 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
+import { checkPath, checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
 import { blockBytes } from './format/record.ts';
 import { segmentBytesFor } from './format/segment-size.ts';
 
@@ -80,9 +80,7 @@ function checkNonNumericOptions(options: ResolvedOptions): void {
 
 export function resolveOptions(directory: string, overrides: FileLogOptions): ResolvedOptions {
   jsRuntime.checkCanSyncFiles();
-  if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
-    throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
-  }
+  checkPath('directory', directory);
   checkOptionNames(overrides, publicOptions, '', internalOptions);
   const options = { ...defaultOptions, ...omitUndefined(overrides) };
   checkNonNumericOptions(options);

@@ -1,6 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
+import { checkPath, checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
 
 const MiB = 1024 * 1024;
 
@@ -52,9 +52,7 @@ const bytesStep = 4096;
 
 export function resolveOptions(path: string, overrides: NvmLogOptions): ResolvedOptions {
   jsRuntime.checkCanSyncFiles();
-  if (typeof path !== 'string' || path === '' || path.includes('\0')) {
-    throw new InvalidOptionError('path', `expected a path, got ${JSON.stringify(path)}`);
-  }
+  checkPath('path', path);
   checkOptionNames(overrides, defaultOptions, '', internalOptions);
   const defined = Object.entries(overrides).filter(([, value]) => value !== undefined);
   const options = { ...defaultOptions, ...internalOptions, ...Object.fromEntries(defined) };

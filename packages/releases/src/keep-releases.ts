@@ -1,6 +1,7 @@
 /** Connects a machine to the copies of its releases, and to the watchdog. */
 import { InvalidOptionError, type Logger } from '@rsl/core';
 import {
+  checkPath,
   checkInteger,
   checkOptionNames,
   type OptionNames,
@@ -103,10 +104,4 @@ function checkArguments(machine: Machine, options: KeepReleasesOptions): void {
     checkInteger('slotTimeoutMs', slotTimeoutMs, 1_000, 2_000_000_000);
   if (typeof hasWatchdog !== 'boolean')
     throw new InvalidOptionError('hasWatchdog', `expected a boolean, got ${typeof hasWatchdog}`);
-}
-
-function checkPath(option: string, path: unknown): void {
-  if (typeof path === 'string' && /^[^\0]+$/.test(path)) return;
-  const got = typeof path === 'string' ? JSON.stringify(path) : typeof path;
-  throw new InvalidOptionError(option, `expected a path, got ${got}`);
 }

@@ -8,6 +8,7 @@ import { constants, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificateRequest, KeyAndCertificate } from '@rsl/certificates';
 import { InvalidOptionError } from '@rsl/core';
+import { decodeText } from '@rsl/core/protocol';
 import { checkAccess } from '@rsl/node/internal';
 import { replaceFile } from '@rsl/platform';
 
@@ -102,7 +103,7 @@ export class CertificateDirectory {
 
   #read(file: string): string {
     const path = this.pathOf(file);
-    if (existsSync(path)) return readFileSync(path, 'utf8');
+    if (existsSync(path)) return decodeText(path, readFileSync(path));
     const advice = 'pass the directory that `rsl certs init` created';
     throw new InvalidOptionError('--dir', `${path} does not exist; ${advice}`);
   }

@@ -4,8 +4,10 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
-import { messageOf } from '@rsl/core/protocol';
+import { decodeText, messageOf } from '@rsl/core/protocol';
+import { readVariable } from '../settings/variables.ts';
 import { formatBytes } from './format.ts';
+import { printToStderr, programName } from './output.ts';
 
 /**
  * If one of these files cannot be read, the error omits the path, because the user may have passed
@@ -23,7 +25,7 @@ export const wasAnyOptionPiped = (): boolean => pipesRead > 0;
 
 /**
  * Returns the text of the file given for `option`. Throws RSL_INVALID_OPTION if the file cannot be
- * read or is too large.
+ * read, is too large, or is not UTF-8 text.
  */
 export function readOptionFile(option: string, path: string, bytesMax = fileBytesMax): string {
   let bytes: Buffer;
@@ -40,7 +42,7 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
       cause: error,
     });
   }
-  if (bytes.length <= bytesMax) return bytes.toString();
+  if (bytes.length <= bytesMax) return decodeText(option, bytes);
   throw new InvalidOptionError(option, `${path} exceeds ${formatBytes(bytesMax)}; check the path`);
 }
 
@@ -64,8 +66,36 @@ function readUpTo(path: string, bytesMax: number): Buffer {
   }
 }
 
-/** Removes the line break that an editor or `echo` appends to a password. */
-export const trimLineEnd = (text: string): string => text.replace(/\r?\n$/, '');
+/** Returns the only line of `text` that is not blank, or '' if there is none. */
+export function parsePassword(option: string, text: string): string {
+  const [password = '', ...others] = text.split('\n').filter((line) => line.trim() !== '');
+  if (others.length === 0) return password;
+  throw new InvalidOptionError(option, 'has line breaks within its text; keep only the password');
+}
 
 export const readPasswordFile = (path: string): string =>
-  trimLineEnd(readOptionFile('--password-file', path));
+  parsePassword('--password-file', readOptionFile('--password-file', path));
+
+/** Describes characters that may belong to `password`, but that cmd.exe's `echo` also adds. */
+export function findPasswordDoubt(password: string): string | undefined {
+  if (password !== password.trim()) return 'the password starts or ends with white space';
+  return /^(["']).*\1$/.test(password) ? 'the password is enclosed in quotes' : undefined;
+}
+
+let hasPrintedDoubt = false;
+
+/** Returns the password in `file`, or else in RSL_PASSWORD. Returns '' if there is none. */
+export function readLoginPassword(file: string | undefined): string {
+  const variable = 'RSL_PASSWORD';
+  const password =
+    file === undefined
+      ? parsePassword(variable, decodeText(variable, readVariable(variable) ?? ''))
+      : readPasswordFile(file);
+  // `rsl users add` refuses such a password, but `hashPassword` does not.
+  const doubt = findPasswordDoubt(password);
+  if (doubt !== undefined && !hasPrintedDoubt) {
+    printToStderr(`${programName}: ${doubt}; if the login fails, remove that`);
+    hasPrintedDoubt = true;
+  }
+  return password;
+}

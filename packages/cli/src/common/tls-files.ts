@@ -44,8 +44,12 @@ function parseIdentities(text: string): Identities {
     const { clients, members, ...others } = value as Identities;
     if (Object.keys(others).length === 0) return { clients, members };
   }
+  const syntax = value === undefined ? 'is not JSON, which has no comments or final commas; ' : '';
   const reason = 'expected a JSON object with "members", "clients" or both';
-  throw new InvalidOptionError('--tls-identities', `${reason}; see docs/guide/security.md`);
+  throw new InvalidOptionError(
+    '--tls-identities',
+    `${syntax}${reason}; see docs/guide/security.md`,
+  );
 }
 
 /**

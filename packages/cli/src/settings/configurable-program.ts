@@ -5,12 +5,20 @@
  */
 import { dirname, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
+import { checkPath } from '@rsl/core/protocol';
 import { Command, InvalidArgumentError, type Option, type ParseOptions } from 'commander';
 import { type ConfigFile, describeKey, readConfigFile } from './config-file.ts';
 import { fullNameOf, listFlagsByScope, runnableCommandsOf, scopesOf } from './scopes.ts';
-import { unknownVariableWarnings, readVariable, variableNameOf } from './variables.ts';
+import {
+  unknownVariableWarnings,
+  readVariable,
+  trimVariable,
+  variableNameOf,
+} from './variables.ts';
 
 const globalScope = '';
+
+const takesPath = ({ flags }: Option): boolean => /(path|directory|file)>$/.test(flags);
 
 /** A flag's value, taken from an environment variable or the config file. */
 interface Setting {
@@ -24,7 +32,7 @@ interface Setting {
 /**
  * A root command that fills in missing flags before an action runs. A flag's declaration determines
  * how its value is read:
- * - A `<path>` or `<directory>` in the config file is relative to that file.
+ * - A `<path>`, `<file>` or `<directory>` in the config file is relative to that file.
  * - A `<list>` may be written as a YAML list.
  * - Any other flag whose default is an array may have several values.
  */
@@ -49,6 +57,7 @@ export class ConfigurableProgram extends Command {
       if (option.mandatory) this.#requiredOptions.add(option.makeOptionMandatory(false));
     }
     try {
+      checkLineEndings(argv ?? process.argv);
       return await super.parseAsync(argv, options);
     } catch (error) {
       if (error instanceof InvalidOptionError || error instanceof InvalidArgumentError) {
@@ -65,6 +74,8 @@ export class ConfigurableProgram extends Command {
     const path = config ?? readVariable('RSL_CONFIG');
     if (config === undefined && path !== undefined)
       this.#sourceByFlag.set('--config', 'RSL_CONFIG');
+    if (path !== undefined) checkPath('--config', path);
+    checkPathArguments(command);
     const file = path === undefined ? undefined : await readConfigFile(path, flagsByScope);
     for (const option of command.options) {
       if (command.getOptionValueSource(option.attributeName()) === 'cli') continue;
@@ -88,6 +99,26 @@ export class ConfigurableProgram extends Command {
       .filter((flag) => this.#sourceByFlag.has(flag))
       .map((flag) => `${flag} is set by ${this.#sourceByFlag.get(flag)}`);
     return notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+  }
+}
+
+/** A script with Windows line endings adds a carriage return, which is harmless only after JSON. */
+function checkLineEndings(argv: readonly string[]): void {
+  if (!argv.some((text) => /(?<![}\]"])\r$/.test(text))) return;
+  const advice = 'save the script or the file that it comes from with LF line endings';
+  throw new InvalidOptionError('argument', `ends with a carriage return; ${advice}`);
+}
+
+/** Checks the paths on the command line. */
+function checkPathArguments(command: Command): void {
+  for (const option of command.options.filter(takesPath)) {
+    const value: unknown = command.getOptionValue(option.attributeName());
+    if (typeof value === 'string') checkPath(`--${option.name()}`, value);
+  }
+  for (const [index, argument] of command.registeredArguments.entries()) {
+    const value = command.args[index];
+    if (value !== undefined && /^(backup|directory|file)$/.test(argument.name()))
+      checkPath(argument.name(), value);
   }
 }
 
@@ -117,13 +148,22 @@ function findConfigKey(
 }
 
 function parseSetting(option: Option, { directory, source, value }: Setting): unknown {
+  const isPath = takesPath(option);
+  // Only a variable is trimmed, because the config file can have white space only within quotes.
+  const isTrimmed = !isPath && directory === undefined && typeof value === 'string';
   try {
-    return toArguments(option, value).reduce<unknown>((previous, text) => {
-      if (option.isBoolean()) return parseBoolean(text);
-      const parsed = option.parseArg === undefined ? text : option.parseArg(text, previous);
-      const isPath = /(path|directory)>$/.test(option.flags) && typeof parsed === 'string';
-      return isPath && directory !== undefined ? resolve(directory, parsed) : parsed;
-    }, option.defaultValue);
+    return toArguments(option, isTrimmed ? trimVariable(source, value) : value).reduce<unknown>(
+      (previous, text) => {
+        if (option.isBoolean()) return parseBoolean(text);
+        if (isPath) checkPath(source, text);
+        const parsed = option.parseArg === undefined ? text : option.parseArg(text, previous);
+        if (!isPath || typeof parsed !== 'string') return parsed;
+        // The parser may have removed a prefix, such as `nvm:`.
+        checkPath(source, parsed);
+        return directory === undefined ? parsed : resolve(directory, parsed);
+      },
+      option.defaultValue,
+    );
   } catch (error) {
     if (error instanceof InvalidArgumentError) throw new InvalidOptionError(source, error.message);
     throw error;

@@ -1,4 +1,5 @@
 /** Maps flags to environment variables, and detects unrecognized `RSL_` variables. */
+import { InvalidOptionError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
 import type { FlagsByScope } from './scopes.ts';
 
@@ -17,13 +18,30 @@ const foreignVariables = [
 export const variableNameOf = (scope: string, flag: string): string =>
   prefix + `${scope} ${flag}`.trim().replaceAll(/[ -]/g, '_').toUpperCase();
 
-/** Reads a variable. Empty means unset, because deployment templates leave missing values empty. */
-export const readVariable = (name: string): string | undefined => process.env[name] || undefined;
+/**
+ * Reads a variable. Blank means unset, because deployment templates leave missing values empty. The
+ * first name in a file of variables may start with the file's byte order mark.
+ */
+export function readVariable(name: string): string | undefined {
+  const value = process.env[name] ?? process.env[`\uFEFF${name}`];
+  return value?.trim() ? value : undefined;
+}
+
+/** Removes white space, such as a carriage return, from around the value of the variable `name`. */
+export function trimVariable(name: string, value: string): string {
+  const trimmed = value.trim();
+  if (!/^(["']).*\1$/.test(trimmed)) return trimmed;
+  throw new InvalidOptionError(
+    name,
+    'is enclosed in quotes, which no shell has removed; omit them',
+  );
+}
 
 /** Returns a warning for each unrecognized variable. Omits the values, which may be secrets. */
 export function unknownVariableWarnings(flagsByScope: FlagsByScope): readonly string[] {
   const names = Object.entries(process.env)
-    .filter(([name, value]) => name.startsWith(prefix) && value !== '')
+    .map(([name, value]) => [name.trim(), value] as const)
+    .filter(([name, value]) => name.startsWith(prefix) && value?.trim() !== '')
     .filter(([name, value]) => !foreignVariables.some((regex) => regex.test(`${name}=${value}`)))
     .map(([name]) => name);
   if (names.length === 0) return [];

@@ -1,12 +1,14 @@
 /** Reads a new password from stdin, without showing it. */
 import { createInterface } from 'node:readline';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { InvalidOptionError } from '@rsl/core';
-import { trimLineEnd } from '../common/read-secret.ts';
+import { decodeText } from '@rsl/core/protocol';
+import { parsePassword } from '../common/read-secret.ts';
 
-/** Prompts for the password twice on a terminal. Otherwise reads all of stdin as the password. */
+/** Prompts for the password twice on a terminal. Otherwise reads the password from stdin. */
 export async function askForPassword(): Promise<string> {
-  if (!process.stdin.isTTY) return trimLineEnd(await text(process.stdin));
+  if (!process.stdin.isTTY)
+    return parsePassword('stdin', decodeText('stdin', await buffer(process.stdin)));
   // Hide the input: `terminal` turns off the terminal's echo, and readline has no `output`.
   const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
   const lines = reader[Symbol.asyncIterator]();

@@ -4,7 +4,7 @@ import { InvalidOptionError, type Role } from '@rsl/core';
 import { createUsers, hashPassword } from '@rsl/client';
 import { replaceFile } from '@rsl/platform';
 import { printJson, printMessage } from '../common/output.ts';
-import { readOptionFile, readPasswordFile } from '../common/read-secret.ts';
+import { findPasswordDoubt, readOptionFile, readPasswordFile } from '../common/read-secret.ts';
 import { toFlagError } from '../common/tls-files.ts';
 import { askForPassword } from './password-prompt.ts';
 
@@ -34,6 +34,9 @@ export async function addUser(name: string, options: AddUserOptions): Promise<vo
   readOtherLines();
   const password =
     passwordFile === undefined ? await askForPassword() : readPasswordFile(passwordFile);
+  const doubt = findPasswordDoubt(password);
+  if (doubt !== undefined)
+    throw new InvalidOptionError('password', `${doubt}; remove that, or choose another password`);
   const hash = await hashPassword(password);
   writeLines(usersFile, [...readOtherLines(), `${name} ${role} ${hash}`]);
   printMessage(`Saved the user ${name} with the role ${role}. ${reloadAdvice}`);

@@ -12,7 +12,7 @@ import {
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkEffectHandlers } from '@rsl/machine/internal';
 import { checkWorkerModule } from '@rsl/core/internal';
-import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkPath, checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { checkId, parseMembers } from '../addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from '../api.ts';
 
@@ -89,8 +89,7 @@ export function checkNodeOptions(
       'heap',
       `expected false or a Heap, got ${describeValue(options.heap)}`,
     );
-  if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
-    throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
+  if (dataDir !== undefined) checkPath('dataDir', dataDir);
   if (options.slotTimeoutMs !== undefined)
     checkInteger('slotTimeoutMs', options.slotTimeoutMs, 1_000, 2_000_000_000);
   if (listen !== undefined) parseHostPort('listen', listen);

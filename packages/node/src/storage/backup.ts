@@ -16,7 +16,12 @@ import {
   RslError,
   type Slot,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames, type SnapshotReader } from '@rsl/core/protocol';
+import {
+  checkPath,
+  checkOptionNames,
+  type OptionNames,
+  type SnapshotReader,
+} from '@rsl/core/protocol';
 import { copySnapshot, type CopySnapshotOptions, type Snapshots } from '@rsl/snapshot';
 
 /** The result of `RslNode.backup`. */
@@ -106,8 +111,7 @@ export class BackupQueue {
   }
 
   #resolveDirectory(directory: string): string {
-    if (typeof directory !== 'string' || !/^[^\0]+$/.test(directory))
-      throw new InvalidOptionError('directory', `expected a path, got ${describeValue(directory)}`);
+    checkPath('directory', directory);
     const absolute = resolve(directory);
     const dataDir = this.#dataDir;
     if (

@@ -1,8 +1,8 @@
 /** Prepares the data directory of a node that starts a new group with a given state. */
 import { join, relative } from 'node:path';
-import { defaultGroup, describeValue } from '@rsl/client/internal';
+import { defaultGroup } from '@rsl/client/internal';
 import { InvalidOptionError } from '@rsl/core';
-import { jsRuntime } from '@rsl/core/protocol';
+import { checkPath, jsRuntime } from '@rsl/core/protocol';
 import * as offline from '@rsl/snapshot/offline';
 import { checkNoLaterSlots } from './check-backup.ts';
 import { checkLoadable } from './check-loadable.ts';
@@ -60,8 +60,7 @@ async function targetOf({
   dataDir,
   group = defaultGroup,
 }: NewNode): Promise<offline.RestoreTarget> {
-  if (typeof dataDir !== 'string' || dataDir === '')
-    throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
+  checkPath('dataDir', dataDir);
   jsRuntime.checkVersion();
   jsRuntime.checkCanSyncFiles();
   // Writing the snapshot checks the content of `snapshots`.

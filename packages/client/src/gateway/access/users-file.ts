@@ -3,7 +3,7 @@
  * Errors never quote the file, because a misplaced field may be a password.
  */
 import { InvalidOptionError, type Role } from '@rsl/core';
-import { roles } from '@rsl/core/protocol';
+import { decodeText, roles } from '@rsl/core/protocol';
 import { isValidUsername, usernameFormatText } from '../../protocol/credentials.ts';
 import { hashFormatText, type PasswordHash, parsePasswordHash } from './password-hash.ts';
 
@@ -20,7 +20,7 @@ const usersMax = 10_000;
 export function parseUsersFile(contents: string | Uint8Array): Map<string, UserRecord> {
   if (typeof contents !== 'string' && !(contents instanceof Uint8Array))
     throw new InvalidOptionError('users', 'expected the contents of a users file');
-  const text = typeof contents === 'string' ? contents : Buffer.from(contents).toString();
+  const text = decodeText('users', contents);
   const records = new Map<string, UserRecord>();
   for (const [index, lineText] of text.split('\n').entries()) {
     const [content = ''] = lineText.split('#', 1);

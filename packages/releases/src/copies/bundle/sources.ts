@@ -1,6 +1,7 @@
 /** Reads the files that go into a copy, and finds the package to which each belongs. */
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { decodeText } from '@rsl/core/protocol';
 
 export interface Package {
   readonly folder: string;
@@ -63,7 +64,8 @@ function packageAt(folder: string): Package | undefined {
 
 export function readManifest(folder: string): Record<string, unknown> {
   try {
-    return { ...JSON.parse(fs.readFileSync(join(folder, 'package.json'), 'utf8')) };
+    const file = join(folder, 'package.json');
+    return { ...JSON.parse(decodeText(file, fs.readFileSync(file))) };
   } catch {
     return {}; // If a broken manifest matters, esbuild reports it.
   }
