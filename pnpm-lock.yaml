@@ -561,6 +561,9 @@ importers:
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../snapshot
+      '@rsl/transport-tcp':
+        specifier: workspace:*
+        version: link:../transport-tcp
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7

@@ -112,10 +112,11 @@ spec:
             # A member with a new volume is not ready until it is a voter again.
             - { name: RSL_RENEW_LOST_STORES, value: 'true' }
             - { name: RSL_DATA, value: /var/lib/rsl }
-            - { name: RSL_LISTEN, value: '0.0.0.0:7401' }
+            # [::] accepts both IPv4 and IPv6. On a kernel without IPv6, it stands for 0.0.0.0.
+            - { name: RSL_LISTEN, value: '[::]:7401' }
             - { name: RSL_ADDRESS, value: '127.0.0.1:7401' }
-            - { name: RSL_CLIENT, value: '0.0.0.0:6401' }
-            - { name: RSL_ADMIN, value: '0.0.0.0:8401' }
+            - { name: RSL_CLIENT, value: '[::]:6401' }
+            - { name: RSL_ADMIN, value: '[::]:8401' }
             - { name: RSL_TLS_CERT, value: /etc/rsl/member-$(RSL_ID).crt }
             - { name: RSL_TLS_KEY, value: /etc/rsl/member-$(RSL_ID).key }
             - { name: RSL_TLS_CA, value: /etc/rsl/ca.crt }

@@ -17,7 +17,8 @@ COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/dist dist
 COPY --from=build /app/package.json /app/index.html ./
 RUN install -d -o 10001 -g 10001 -m 0700 /var/lib/seats
-ENV DATA_DIR=/var/lib/seats LISTEN=0.0.0.0:7001 HTTP_HOST=0.0.0.0 HTTP_PORT=8000
+# Both ports accept IPv4 and IPv6.
+ENV DATA_DIR=/var/lib/seats LISTEN=[::]:7001 HTTP_HOST="" HTTP_PORT=8000
 # For the `rsl` command.
 ENV PATH=/app/node_modules/.bin:$PATH
 

@@ -15,6 +15,7 @@ const schema = z.object({
   DATA_DIR: z.string().optional(),
   /** The folder with ca.crt, member-NODE_ID.crt and its key. Required except on loopback. */
   CERTS_DIR: z.string().optional(),
+  /** Empty means every address of IPv4 and IPv6. */
   HTTP_HOST: z.string().default('127.0.0.1'),
   /** Default: 8000 + NODE_ID. */
   HTTP_PORT: positive.optional(),

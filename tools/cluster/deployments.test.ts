@@ -60,6 +60,9 @@ test('accepts the commands and the variables for Kubernetes', async () => {
     (env as { name: string; value?: string }[]).map(({ name, value = '1' }) => [name, value]),
   );
   expect(await accept(args, variables)).toBe('start');
+  // A cluster may have only IPv4 or only IPv6.
+  for (const name of ['RSL_LISTEN', 'RSL_CLIENT', 'RSL_ADMIN'])
+    expect(variables[name]).toMatch(/^\[::\]:\d+$/);
   const preStop = argumentsIn(lifecycle.preStop.exec.command.at(-1));
   expect(await accept(preStop, variables)).toBe('can-stop');
 });

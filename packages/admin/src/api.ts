@@ -21,6 +21,8 @@ export interface AdminTarget {
    * uses TLS, and refuses anonymous requests.
    */
   readonly tlsStatus?: RslNode['tlsStatus'] | undefined;
+  /** Admits anonymous requests from the other accounts of this machine. */
+  readonly allowPlaintext?: boolean | undefined;
 }
 
 /** What the dashboard's actions call. An `AdminTarget` has all of it. */
@@ -71,7 +73,8 @@ export interface AdminOptions {
    * never need credentials.
    *
    * Without this option, anonymous requests are refused if the node has `users` or `tls`, and
-   * otherwise get the role `read-only`.
+   * otherwise get the role `read-only`. Those of this machine's other accounts, except root, are
+   * refused unless the node has `allowPlaintext`.
    */
   readonly authenticate?:
     | ((request: IncomingMessage) => AdminUser | undefined | Promise<AdminUser | undefined>)

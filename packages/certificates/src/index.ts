@@ -30,8 +30,10 @@ export interface CertificateRequest extends Validity {
   readonly uris?: readonly string[];
   /** The host names and IP addresses under which the holder accepts connections. */
   readonly hosts?: readonly string[];
-  /** Whether the holder may accept connections, in addition to opening them. */
+  /** Whether the holder may accept connections. */
   readonly isServer: boolean;
+  /** Whether the holder may open connections. Defaults to true. */
+  readonly isClient?: boolean;
 }
 
 export interface MemberRequest extends Validity {
@@ -120,7 +122,10 @@ export async function issueCertificate(
       new x509.BasicConstraintsExtension(/* ca */ false, /* pathLength */ undefined, critical),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, critical),
       new x509.ExtendedKeyUsageExtension(
-        request.isServer ? [serverAuth, clientAuth] : [clientAuth],
+        [
+          request.isServer ? [serverAuth] : [],
+          request.isClient === false ? [] : [clientAuth],
+        ].flat(),
       ),
       // The key identifiers distinguish two CAs of the same name during a rotation.
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),

@@ -49,8 +49,9 @@ export function combineTlsControls(controls: readonly TlsControl[]): TlsControl 
     async reloadTls(changes) {
       const problem = 'was not set at startup, so it cannot be reloaded; restart to enable TLS';
       if (controls.length === 0) throw new InvalidOptionError('tls', problem);
-      // All have the same TLS options, so either all of them accept the changes or none does.
-      await Promise.all(controls.map((control) => control.reloadTls(changes)));
+      // All have the same TLS options, and a transport, whose checks are the strictest, comes
+      // first. Either all of them accept the changes, or none does.
+      for (const control of controls) await control.reloadTls(changes);
     },
     tlsStatus: () => controls[0]?.tlsStatus(),
   };

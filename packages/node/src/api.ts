@@ -130,7 +130,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
-  /** Allows a non-loopback address without `tls`. */
+  /** Without `tls`, allows a non-loopback address, and admits the machine's other accounts. */
   readonly allowPlaintext?: boolean;
   /** Allows files in memory (tmpfs, ramfs), which a reboot erases, with a non-loopback address. */
   readonly allowMemoryStorage?: boolean;

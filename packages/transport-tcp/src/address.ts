@@ -15,6 +15,12 @@ export const formatAddress: (address: HostPort) => string = peering.formatAddres
 /** Whether `host` is a loopback IP address or `localhost`. Other names are not resolved. */
 export const isLoopback: (host: string) => boolean = peering.isLoopback;
 /**
+ * Returns the `host` option of `server.listen` for `host`. Without that option, Node listens on
+ * `::` for both IPv4 and IPv6, but falls back to `0.0.0.0` if the kernel has no IPv6.
+ */
+export const bindOptionsOf = (host: string): { readonly host?: string } =>
+  host === '::' ? {} : { host };
+/**
  * Calls `connect` and returns the socket that it creates. `connect` receives a DNS lookup function
  * to use as the socket's `lookup` option. Unlike Node's default lookup, it is canceled when the
  * socket closes. After `enableLookupProcess`, the lookup runs in a child process.

@@ -10,7 +10,7 @@ import { crc32 } from 'node:zlib';
 import { frameError } from '@rsl/core/protocol';
 import { ForeignProtocolError, type DialFailure, type HelloReader } from '@rsl/peering';
 import { clientHelloBytes, type Refusal } from './protocol-detector.ts';
-import { describeTlsRefusal, tlsRefusalReasons } from './tls/refusals.ts';
+import { describeTlsRefusal } from './tls/refusals.ts';
 
 export interface ClientHello {
   /** The largest frame that the sender accepts. It is 0 in a refusal. */
@@ -22,13 +22,32 @@ export interface ClientHello {
 }
 
 /** A refusal's code is its index in this list plus 1. */
-const refusalReasons = [
+export const codedRefusalReasons = [
   'peer-port',
   'not-serving',
   'too-many-connections',
-  ...tlsRefusalReasons,
+  'tls-required',
+  'tls-version',
+  'no-certificate',
+  'certificate-expired',
+  'certificate-untrusted',
+  'wrong-certificate',
+  'not-authorized',
+  'authorize-failed',
 ] as const;
-export type ClientRefusalReason = (typeof refusalReasons)[number];
+
+/**
+ * Reasons without a code of their own. Each is sent with the code of `sentAs`, and with its index
+ * plus 1 in place of `frameBytesMax`. A client that does not know that number ignores it.
+ */
+const refinedReasons = [
+  { reason: 'other-account', sentAs: 'tls-required' },
+  { reason: 'certificate-unusable', sentAs: 'certificate-untrusted' },
+] as const;
+
+export type ClientRefusalReason =
+  | (typeof codedRefusalReasons)[number]
+  | (typeof refinedReasons)[number]['reason'];
 
 const refusalDescriptions = {
   'peer-port': "an RSL peer-only port answered; use the replica's client address",
@@ -36,11 +55,16 @@ const refusalDescriptions = {
     'the replica is not serving clients; it is starting or stopping, or never called serveClients',
   'too-many-connections':
     'the replica has reached its connectionsMax for clients, or its limit on open files',
+  'other-account':
+    'without TLS or a login, the node admits only its own account and root; ' +
+    'run as that account, or start the node with users, tls or allowPlaintext',
 };
 
+const isPlainRefusal = (reason: string): reason is keyof typeof refusalDescriptions =>
+  Object.hasOwn(refusalDescriptions, reason);
+
 export function describeClientRefusal(reason: ClientRefusalReason): DialFailure {
-  if (reason === 'peer-port' || reason === 'not-serving' || reason === 'too-many-connections')
-    return { reason, description: refusalDescriptions[reason] };
+  if (isPlainRefusal(reason)) return { reason, description: refusalDescriptions[reason] };
   const description = `refused this client: ${describeTlsRefusal(reason)}`;
   // An error in the replica's `tls.authorize` callback may be temporary. Report it as 'closed', so
   // that the client retries.
@@ -58,8 +82,10 @@ export function encodeClientHello(hello: ClientHello): Uint8Array {
   magic.copy(bytes);
   bytes[4] = otherVersion ?? version;
   bytes.writeUInt16LE(lineBreak, 5);
-  bytes[7] = refusal === undefined ? 0 : refusalReasons.indexOf(refusal) + 1;
-  bytes.writeUInt32LE(frameBytesMax, 8);
+  const refinement = refinedReasons.findIndex(({ reason }) => reason === refusal);
+  const coded = refinedReasons[refinement]?.sentAs ?? refusal;
+  bytes[7] = codedRefusalReasons.findIndex((reason) => reason === coded) + 1;
+  bytes.writeUInt32LE(refinement < 0 ? frameBytesMax : refinement + 1, 8);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, crcOffset)), crcOffset);
   return bytes;
 }
@@ -85,9 +111,10 @@ function decodeClientHello(bytes: Buffer): ClientHello {
   if (bytes.readUInt16LE(5) !== lineBreak) throw frameError('handshake: no line break');
   const code = bytes.readUInt8(7);
   if (code !== 0) {
-    const refusal = refusalReasons[code - 1];
+    const refusal = codedRefusalReasons[code - 1];
     if (refusal === undefined) throw frameError(`handshake: unknown refusal code ${code}`);
-    return { frameBytesMax: 0, refusal };
+    const refined = refinedReasons[bytes.readUInt32LE(8) - 1];
+    return { frameBytesMax: 0, refusal: refined?.sentAs === refusal ? refined.reason : refusal };
   }
   const frameBytesMax = bytes.readUInt32LE(8);
   if (frameBytesMax === 0) throw frameError('handshake: frameBytesMax is 0');

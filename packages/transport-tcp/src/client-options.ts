@@ -22,7 +22,7 @@ export interface TcpClientOptions {
 export interface TcpListenerOptions extends TcpClientOptions {
   /** Accepts clients over TLS. `key` and `cert` must belong to a member of the group. */
   readonly tls?: TlsOptions | undefined;
-  /** Allows a non-loopback address without `tls`. */
+  /** Without `tls`, allows a non-loopback address, and other accounts without a login. */
   readonly allowPlaintext?: boolean;
   /**
    * Maximum open connections. At the limit, a new connection replaces a connection that has not

@@ -13,6 +13,7 @@ import {
   type SocketLike,
   withHostLookup,
 } from '@rsl/peering';
+import { findOtherListener } from './accounts/other-account.ts';
 import type { Security } from './security-options.ts';
 import { dialMember, explainTlsError } from './tls/dial.ts';
 import type { TlsSession } from './tls/session.ts';
@@ -103,7 +104,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     this.#isClosed = true;
   }
 
-  #connect(resolvedAddress: HostPort, { address, group, security: { tls } }: DialTarget): void {
+  #connect(resolvedAddress: HostPort, { address, group, security }: DialTarget): void {
+    const { isPrivate, tls } = security;
     if (this.#isClosed) return;
     this.dialPhase = 'connecting';
     const remote = formatAddress(address);
@@ -131,12 +133,25 @@ export class DialedSocket extends EventEmitter implements SocketLike {
       : withHostLookup((lookup) => net.connect({ ...resolvedAddress, onread, lookup }));
     this.#socket = socket.setNoDelay(true).setKeepAlive(true, keepAliveDelayMs);
     socket.once('connect', () => {
+      const open = (): void => this.#onOpen(tls?.trackPlaintext(socket, remote));
       if (isTls) this.dialPhase = 'tls';
-      else this.#onOpen(tls?.trackPlaintext(socket, remote));
+      else if (isPrivate === true) this.#checkAccount(socket, open);
+      else open();
     });
     socket.on('error', (error) => this.#fail(explainTlsError(error)));
     socket.on('end', () => this.emit('end'));
     socket.once('close', () => this.#onClose());
+  }
+
+  /** Calls `open`, unless another account has taken the port. Nothing is sent or read till then. */
+  #checkAccount(socket: Socket, open: () => void): void {
+    const onFound = (uid: number | undefined): void => {
+      if (this.#isClosed) return;
+      if (uid !== undefined) return this.#fail(new DialError('other-account', takenMessage(uid)));
+      socket.resume();
+      open();
+    };
+    findOtherListener(socket.pause()).then(onFound, (error: Error) => this.#fail(error));
   }
 
   #onOpen(session: TlsSession | undefined): void {
@@ -169,5 +184,9 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     this.removeAllListeners();
   }
 }
+
+const takenMessage = (uid: number): string =>
+  `the port belongs to another account (user ID ${uid}); stop that process, ` +
+  'run all members under one account, or start them with tls or allowPlaintext';
 
 const earlyDataMessage = 'not an RSL server: it sent data before the handshake';

@@ -20,6 +20,7 @@ import {
   type TcpListenerOptions,
 } from './client-options.ts';
 import {
+  isPrivatePort,
   parseListenAddress,
   parseTcpOptions,
   type TcpEndpointOptions,
@@ -38,6 +39,8 @@ import * as connector from './tcp-client-connector.ts';
 import * as listener from './tcp-client-listener.ts';
 import { createTcpBackend } from './tcp-backend.ts';
 import type { TlsControl } from './tls/api.ts';
+import { checkBySelfHandshake } from './tls/self-handshake.ts';
+import type { CertificateUse } from './tls/settings.ts';
 
 const remoteModule = resolveWorkerModule('./remote.js', import.meta.url).href;
 
@@ -65,7 +68,8 @@ export interface TcpClientConnector extends ClientConnector, CounterSource, TlsC
 
 /**
  * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is
- * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
+ * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED, or with
+ * RSL_INVALID_OPTION if peers would refuse the certificate.
  */
 export function tcp(
   listen: string | TcpOptions,
@@ -91,14 +95,15 @@ export function tcpListener(
   const settings = parseListenerOptions(options);
   const { allowPlaintext = false, tls } = options;
   const listen = parseListenAddress({ listen: address, allowPlaintext, tls }, 'tcpListener');
-  const securitySource = new SecurityOptions({ tls }, 'member');
+  const isPrivate = isPrivatePort(listen, options);
+  const securitySource = new SecurityOptions({ tls }, 'server');
   return {
     ...securitySource.control,
     coreModuleUrl,
     open: (context) =>
       listener.TcpClientListener.open(settings, context, (clients) =>
-        openWithSecurity(securitySource, context, (security) =>
-          listener.openClientPort(clients, listen, security),
+        openWithSecurity(securitySource, 'server', context, (security) =>
+          listener.openClientPort(clients, listen, { ...security, isPrivate }),
         ),
       ),
   };
@@ -163,14 +168,15 @@ export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> 
 }
 
 function transportFactory(
-  { listen, peering }: TcpSettings,
+  { isPrivate, listen, peering }: TcpSettings,
   securitySource: SecuritySource,
   port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
   return {
     coreModuleUrl,
     open: (context) =>
-      openWithSecurity(securitySource, context, async (security) => {
+      openWithSecurity(securitySource, 'member', context, async (opened) => {
+        const security = { ...opened, isPrivate };
         const backend =
           port === undefined
             ? createTcpBackend(security)
@@ -188,11 +194,13 @@ function transportFactory(
  */
 async function openWithSecurity<T>(
   securitySource: SecuritySource,
+  use: CertificateUse,
   context: ProcessContext,
   open: (security: Security) => Promise<T>,
 ): Promise<T> {
   const security = await securitySource.open(context);
   try {
+    if (security.tls) await checkBySelfHandshake(security.tls.settings, use);
     return await open(security);
   } catch (error) {
     security.close();

@@ -13,7 +13,9 @@ export {
   tcpEndpoint,
   tcpConnector,
 } from './factories.ts';
+export { isFromOtherAccount } from './accounts/other-account.ts';
 export {
+  bindOptionsOf,
   enableLookupProcess,
   formatAddress,
   type HostPort,
@@ -31,6 +33,7 @@ export type { TcpEndpointOptions, TcpOptions } from './options.ts';
 export type * from './tls/api.ts';
 export {
   type AcceptedConnection,
+  checkMemberTls,
   type DialTlsOptions,
   dialTls,
   type TlsAcceptor,

@@ -24,7 +24,7 @@ export interface TcpOptions {
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, the address is used as is. */
   readonly resolve?: AddressResolver | undefined;
-  /** Allows a non-loopback address without `tls`. */
+  /** Without `tls`, allows a non-loopback address, and peers that run under other accounts. */
   readonly allowPlaintext?: boolean;
   /**
    * Maximum inbound connections across all groups. Each peer process uses two. At the limit, a new
@@ -52,6 +52,7 @@ export interface TcpEndpointOptions extends TcpOptions {
 /** Validated options, with defaults applied. */
 export interface TcpSettings {
   readonly listen: HostPort;
+  readonly isPrivate: boolean;
   readonly peering: PeeringSettings;
   /** The options without `tls` and `resolve`, which are passed to a worker thread separately. */
   readonly workerOptions: TcpOptions;
@@ -71,11 +72,19 @@ export function parseTcpOptions(
   const internal = internalPeeringOptions(options);
   const peering = parseNumericOptions(peeringRanges, internal, options, otherNames);
   const listen = parseListenAddress(options, factoryName);
-  const { resolve: _, tls, ...rest } = options;
+  const { resolve: _, tls: _tls, ...rest } = options;
   // The worker validates `workerOptions` again, but `tls` is not among them. Set `allowPlaintext`
   // so that a non-loopback address still passes.
-  return { peering, listen, workerOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
+  const isPrivate = isPrivatePort(listen, options);
+  const workerOptions = { ...rest, ...(!isPrivate && { allowPlaintext: true }) };
+  return { peering, listen, isPrivate, workerOptions };
 }
+
+/** Whether a port admits plaintext connections only from its own account and root. */
+export const isPrivatePort = (
+  { host }: HostPort,
+  { allowPlaintext }: Pick<TcpOptions, 'allowPlaintext'>,
+): boolean => isLoopback(host) && allowPlaintext !== true;
 
 /**
  * Parses `listen`, which must be a loopback address unless `tls` or `allowPlaintext` is set.

@@ -42,6 +42,9 @@ export type Protocol = 'peer' | 'client' | 'unknown';
 /** Takes over a paused stream, or returns a refusal. */
 export type Router = (protocol: Protocol, inbound: Inbound) => Refusal | undefined;
 
+/** A check that takes time, and precedes the router. Returns undefined if it does not apply. */
+export type Screen = (...args: Parameters<Router>) => Promise<Refusal | undefined> | undefined;
+
 const magicBytes = 4;
 /** The size of a client's first message. */
 export const clientHelloBytes = 16;
@@ -71,13 +74,15 @@ export class ProtocolDetector {
   readonly #context: HandshakeContext;
   readonly #streamsMax: number;
   readonly #route: Router;
+  readonly #screen: Screen | undefined;
   /** When each stream was accepted, oldest first. A refused stream stays until it closes. */
   readonly #acceptedAtMs = new Map<Inbound['stream'], number>();
 
-  constructor(context: HandshakeContext, streamsMax: number, route: Router) {
+  constructor(context: HandshakeContext, streamsMax: number, route: Router, screen?: Screen) {
     this.#context = context;
     this.#streamsMax = streamsMax;
     this.#route = route;
+    this.#screen = screen;
   }
 
   add(stream: Inbound['stream'], remote: string, waitedMs = 0): void {
@@ -95,13 +100,19 @@ export class ProtocolDetector {
       if (protocol === undefined) return;
       stream.off('data', onData).pause().unshift(bytes);
       bytes = Buffer.alloc(0);
-      const refusal = this.#route(protocol, {
-        stream,
-        remote,
-        waitedMs: time.nowMs - acceptedAtMs,
+      const inbound = (): Inbound => ({ stream, remote, waitedMs: time.nowMs - acceptedAtMs });
+      const finish = (screened?: Refusal): void => {
+        if (stream.destroyed) return;
+        const refusal = screened ?? this.#route(protocol, inbound());
+        if (refusal === undefined) this.#acceptedAtMs.delete(stream);
+        else this.#refuse(stream, refusal);
+      };
+      const screening = this.#screen?.(protocol, inbound());
+      if (screening === undefined) return finish();
+      screening.then(finish, ({ message }: Error) => {
+        this.#report(stream, 'check-failed', message);
+        this.#drop(stream);
       });
-      if (refusal === undefined) this.#acceptedAtMs.delete(stream);
-      else this.#refuse(stream, refusal);
     };
     stream.on('data', onData);
   }

@@ -17,19 +17,22 @@ import type {
 } from './tls/api.ts';
 import { type Authorize, TlsContext, type TlsEnvironment } from './tls/context.ts';
 import { isIdentity } from './tls/identity.ts';
+import { checkBySelfHandshake } from './tls/self-handshake.ts';
 import {
   checkRotation,
   checkTlsOptionNames,
   parseTlsOptions,
   tlsStatusOf,
+  type CertificateUse,
   type TlsSettings,
-  type MemberOrClient,
 } from './tls/settings.ts';
 
 /** The TLS state and resolver of one open transport, listener or connector. */
 export interface Security {
   readonly tls: TlsContext | undefined;
   readonly resolve: ((address: string) => Promise<HostPort>) | undefined;
+  /** If true, plaintext connections without a login must be with our own account or root. */
+  readonly isPrivate?: boolean;
   close(): void;
 }
 
@@ -69,15 +72,17 @@ export class SecurityOptions implements SecuritySource {
     reloadTls: (changes) => this.#reload(changes),
     tlsStatus: () => this.#tls && tlsStatusOf(this.#tls.settings),
   };
-  readonly #usedBy: MemberOrClient;
+  readonly #usedBy: CertificateUse;
   readonly #resolver: AddressResolver | undefined;
   readonly #subscribers = new Set<WorkerMethods>();
   #tls: { readonly options: TlsOptions; readonly settings: TlsSettings } | undefined;
+  /** Settles when the latest reload has been accepted or rejected. */
+  #lastChange: Promise<unknown> = Promise.resolve();
 
   /** Validates the options. Throws RSL_INVALID_OPTION. */
   constructor(
     { resolve, tls }: { tls?: TlsOptions | undefined; resolve?: AddressResolver | undefined },
-    usedBy: MemberOrClient,
+    usedBy: CertificateUse,
   ) {
     if (resolve !== undefined && typeof resolve !== 'function')
       throw new InvalidOptionError('resolve', `expected a function, got ${typeof resolve}`);
@@ -147,6 +152,14 @@ export class SecurityOptions implements SecuritySource {
   }
 
   async #reload(changes: TlsOptions): Promise<void> {
+    // Check one reload at a time, because each builds on the options of the previous one.
+    const change = this.#lastChange.then(() => this.#change(changes));
+    this.#lastChange = change.catch(() => {});
+    const settings = await change;
+    await Promise.all([...this.#subscribers].map((subscriber) => subscriber.reload(settings)));
+  }
+
+  async #change(changes: TlsOptions): Promise<TlsSettings> {
     if (this.#tls === undefined) {
       const problem = 'was not set at startup, so it cannot be reloaded; restart to enable TLS';
       throw new InvalidOptionError('tls', problem);
@@ -154,9 +167,10 @@ export class SecurityOptions implements SecuritySource {
     checkTlsOptionNames(changes);
     const options = { ...this.#tls.options, ...changes };
     const settings = parseTlsOptions(options, this.#usedBy, Date.now());
-    if (this.#usedBy === 'member') checkRotation(this.#tls.settings, settings, Date.now());
+    if (this.#usedBy !== 'client') checkRotation(this.#tls.settings, settings, Date.now());
+    await checkBySelfHandshake(settings, this.#usedBy);
     this.#store(options, settings);
-    await Promise.all([...this.#subscribers].map((subscriber) => subscriber.reload(settings)));
+    return settings;
   }
 
   /**

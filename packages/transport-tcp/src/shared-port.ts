@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { listenError } from '@rsl/core/protocol';
 import { groupNameBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
+import type { ClientAccess } from './accounts/screening.ts';
 import { type ClientRefusalReason, createClientRefusal } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import type { Inbound, Refusal } from './protocol-detector.ts';
@@ -38,8 +39,10 @@ const word = {
   groupBytes: 4,
   /** The number of clients that have not logged in. New clients may take their places. */
   unauthenticated: 5,
+  /** 1 if the clients of the open listener must log in. */
+  requiresLogin: 6,
 } as const;
-const headerBytes = 24;
+const headerBytes = 28;
 /** Enough for any resolvable host name, plus a port. */
 const addressBytesMax = 1_024;
 
@@ -85,6 +88,11 @@ export class SharedPort {
     return Atomics.load(this.#words, word.isServing) === 1;
   }
 
+  get access(): ClientAccess {
+    if (!this.isServing) return 'not-serving';
+    return Atomics.load(this.#words, word.requiresLogin) === 1 ? 'with-login' : 'without-login';
+  }
+
   get unauthenticatedCount(): number {
     return Atomics.load(this.#words, word.unauthenticated);
   }
@@ -120,7 +128,10 @@ export class SharedPort {
     Atomics.store(this.#words, word.listenerId, listenerId);
     return {
       address,
-      onServing: () => void Atomics.store(this.#words, word.isServing, 1),
+      onServing: () => {
+        Atomics.store(this.#words, word.requiresLogin, Number(listener.access === 'with-login'));
+        Atomics.store(this.#words, word.isServing, 1);
+      },
       setUnauthenticatedCount: (count) =>
         void Atomics.store(this.#words, word.unauthenticated, count),
       tick: () => {},
@@ -155,6 +166,10 @@ export class SharedPortRoute implements ClientRoute {
 
   get group(): string {
     return this.#port.group;
+  }
+
+  get access(): ClientAccess {
+    return this.#port.access;
   }
 
   onListening(address: string): void {

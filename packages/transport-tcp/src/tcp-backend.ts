@@ -1,5 +1,6 @@
 /** Dials and accepts TCP sockets, both between replicas and between clients and replicas. */
 import net, { type Server, type Socket } from 'node:net';
+import { InvalidOptionError } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import {
   Connection,
@@ -16,6 +17,8 @@ import {
   PendingHandshakes,
   type TransportBackend,
 } from '@rsl/peering';
+import { type ClientAccess, screenAccount } from './accounts/screening.ts';
+import { bindOptionsOf } from './address.ts';
 import { createClientRefusal } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import { DialedSocket, type DialTarget, keepAliveDelayMs } from './dialed-socket.ts';
@@ -33,6 +36,7 @@ export interface ClientRoute {
   readonly clientsMax: number;
   /** The group whose clients are served, or '' if there is none at the moment or many. */
   readonly group: string;
+  readonly access: ClientAccess;
   onListening(address: string): void;
   /** Takes over a client's connection, or returns a refusal. */
   accept(inbound: Inbound): Refusal | undefined;
@@ -53,7 +57,11 @@ export function createTcpBackend(
     // Many groups share a connection, so the peer's certificate may be for any group. Its group and
     // member ID are checked when each group starts using the connection.
     dial: (address, ...rest) => dial({ address, security, group: undefined }, ...rest),
-    onGroupOpened: (group, id) => security.tls?.checkOwnIdentity(group, id),
+    checkGroup(group, id) {
+      const problem = security.tls?.findOwnIdentityProblem(group, id);
+      const advice = "use this member's certificate, with any intermediate CAs, and list its CA";
+      if (problem !== undefined) throw new InvalidOptionError('tls.cert', `${problem}; ${advice}`);
+    },
   };
 }
 
@@ -67,7 +75,11 @@ function createPeerListener(
   // A connection is unidentified until its first bytes show whether it is from a peer or a client.
   // Leave room for `handshakesMax` peer connections even if all clients connect at once.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
-  const port = { security, clientGroup: () => clients?.group ?? '' };
+  const port = {
+    security,
+    clientGroup: () => clients?.group ?? '',
+    clientAccess: () => clients?.access,
+  };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client')
       return clients ? clients.accept(inbound) : createClientRefusal('peer-port');
@@ -142,11 +154,13 @@ const refuseForDescriptors = (): Refusal => ({
   detail: describeDescriptorShortage(),
 });
 
-/** How a port treats TLS. */
+/** How a port treats TLS and other accounts. */
 export interface PortSecurity {
   readonly security: Security;
   /** Returns the group whose clients the port serves, or '' if it serves none or many. */
   clientGroup(): string;
+  /** Returns undefined if the port is only for peers. */
+  clientAccess(): ClientAccess | undefined;
 }
 
 /**
@@ -179,7 +193,7 @@ export class SocketListener {
       protocol === 'client' && descriptorBudget.isInReserve(inbound.stream)
         ? refuseForDescriptors()
         : route(protocol, inbound);
-    this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
+    const screenTls: Router = (protocol, inbound) => {
       if (tls === undefined)
         return screenPlaintextPort(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
       const group = port.clientGroup();
@@ -190,7 +204,10 @@ export class SocketListener {
         screenTlsPort(tls, protocol, inbound, group) ??
         routeOrRefuse(protocol, { ...inbound, client })
       );
-    });
+    };
+    this.#detector = new ProtocolDetector(context, unidentifiedMax, screenTls, (...inbound) =>
+      screenAccount(port.security, port.clientAccess(), ...inbound),
+    );
     this.#tlsHandshakes =
       tls &&
       new TlsHandshakes(tls, {
@@ -212,7 +229,8 @@ export class SocketListener {
       this.#server.once('error', onError);
       // Without `exclusive`, `node:cluster` would share the port among its workers, and would close
       // it when this worker disconnects.
-      this.#server.listen({ host, port, backlog: this.#backlog, exclusive: true }, () => {
+      const options = { ...bindOptionsOf(host), port, backlog: this.#backlog, exclusive: true };
+      this.#server.listen(options, () => {
         this.#server.off('error', onError);
         this.#server.on('error', (error) => this.#onAcceptError(error));
         const bound = this.#server.address();

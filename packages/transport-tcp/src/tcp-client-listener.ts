@@ -18,6 +18,7 @@ import {
   createClientConnectionContext,
   PendingHandshakes,
 } from '@rsl/peering';
+import type { ClientAccess } from './accounts/screening.ts';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import {
   type ClientHello,
@@ -53,7 +54,7 @@ export async function openClientPort(
   security: Security,
 ): Promise<ClientPort> {
   const { connectionsMax, context, group } = clients;
-  const portSecurity = { security, clientGroup: () => group };
+  const portSecurity = { security, clientGroup: () => group, clientAccess: () => clients.access };
   const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
     if (protocol === 'peer') return createPeerRefusal('client-port');
     const reason = clients.accept(inbound);
@@ -74,6 +75,7 @@ export class TcpClientListener
   readonly limits: ClientTransportLimits;
   readonly connectionsMax: number;
   readonly group: string;
+  access: ClientAccess = 'not-serving';
   readonly #inbounds = new WeakMap<Connection<ClientHello>, Inbound>();
   readonly #handshakes: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
@@ -117,9 +119,10 @@ export class TcpClientListener
     return this.#port?.address ?? '';
   }
 
-  serve(accept: AcceptHandler): void {
+  serve(accept: AcceptHandler, { requiresLogin = false } = {}): void {
     if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'already serving');
     this.#accept = accept;
+    this.access = requiresLogin ? 'with-login' : 'without-login';
     if (this.#closing === undefined) this.#port?.onServing();
   }
 

@@ -27,6 +27,15 @@ test('rejects a missing line break, and a frame limit of 0', () => {
   expect(() => new ClientHelloReader().push(zeroLimit)).toThrow(/frameBytesMax is 0/);
 });
 
+test.each([
+  ['other-account', 'tls-required'],
+  ['certificate-unusable', 'certificate-untrusted'],
+] as const)('sends %s under the code of %s, which every client knows', (refusal, sentAs) => {
+  const bytes = encodeClientHello({ frameBytesMax: 0, refusal });
+  expect(bytes[7]).toBe(encodeClientHello({ frameBytesMax: 0, refusal: sentAs })[7]);
+  expect(new ClientHelloReader().push(bytes)?.handshake.refusal).toBe(refusal);
+});
+
 /** Returns a hello with this version and a valid checksum. */
 function helloWithVersion(version: number): Buffer {
   const bytes = Buffer.from(hello);

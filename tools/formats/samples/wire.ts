@@ -15,8 +15,8 @@ import { refusalReasons } from '@rsl/peering/src/connection/handshake.ts';
 import { snapshotCodec } from '@rsl/snapshot/src/protocol/snapshot-codec.ts';
 import * as rdma from '@rsl/transport-rdma/src/hello.ts';
 import { Sealer } from '@rsl/transport-rdma/src/seal.ts';
-import { encodeClientHello } from '@rsl/transport-tcp/src/client-handshake.ts';
-import { encodeRefusalNotice, tlsRefusalReasons } from '@rsl/transport-tcp/src/tls/refusals.ts';
+import { codedRefusalReasons, encodeClientHello } from '@rsl/transport-tcp/src/client-handshake.ts';
+import { encodeRefusalNotice } from '@rsl/transport-tcp/src/tls/refusals.ts';
 import { changeMessages, clientMessages, queries, snapshotMessages } from './messages.ts';
 import { encodeEach, mapValues, type Samples, samplesOf } from './sample.ts';
 
@@ -61,9 +61,10 @@ function enumerationSamples(): Samples {
       missingRelease: 'cd'.repeat(8),
     }),
     ...Object.fromEntries(
-      (['peer-port', 'not-serving', 'too-many-connections', ...tlsRefusalReasons] as const).map(
-        (refusal) => [`client ${refusal}`, encodeClientHello({ frameBytesMax: 0, refusal })],
-      ),
+      codedRefusalReasons.map((refusal) => [
+        `client ${refusal}`,
+        encodeClientHello({ frameBytesMax: 0, refusal }),
+      ]),
     ),
   });
 }

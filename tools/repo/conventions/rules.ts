@@ -11,6 +11,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/core',
     '@rsl/node',
     '@rsl/snapshot',
+    '@rsl/transport-tcp',
     'esbuild', // Only in dashboard-bundle.ts, which the build replaces with its result.
     'prom-client',
     'valibot',

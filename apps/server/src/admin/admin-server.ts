@@ -13,13 +13,15 @@ import type { Logger } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import {
   type AcceptedConnection,
+  bindOptionsOf,
   descriptorBudget,
   formatAddress,
   type HostPort,
+  isFromOtherAccount,
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
 import { SocketPool } from '../connection/guest-pool.ts';
-import { principalOf, plaintextConnectionFields } from '../security/access-level.ts';
+import { principalOf, plaintextConnectionFields, unrestricted } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import type { ServerSecurity } from '../security/server-security.ts';
 import { PacedSocket } from './paced-socket.ts';
@@ -62,7 +64,10 @@ interface Connection extends AcceptedConnection {
   refusal?: string;
 }
 
-type Security = Pick<ServerSecurity, 'createAcceptorWithOptionalCerts' | 'tls' | 'users'>;
+type Security = Pick<
+  ServerSecurity,
+  'allowPlaintext' | 'createAcceptorWithOptionalCerts' | 'tls' | 'users'
+>;
 
 export class AdminServer {
   /**
@@ -136,7 +141,7 @@ export class AdminServer {
   /** Resolves with the bound address. Rejects with RSL_LISTEN_FAILED. */
   async listen({ host, port }: HostPort): Promise<string> {
     // `exclusive` keeps `node:cluster` from sharing or closing the port.
-    const listener = this.#listener.listen({ host, port, exclusive: true });
+    const listener = this.#listener.listen({ ...bindOptionsOf(host), port, exclusive: true });
     await once(listener, 'listening').catch((error: Error) => {
       throw listenError(formatAddress({ host, port }), error);
     });
@@ -283,15 +288,25 @@ export class AdminServer {
     // Enforce the certificate requirement here for all other paths.
     const lacksCertificate =
       isEncrypted && identity === undefined && this.#security.tls?.requiresClientCertificate;
-    if (lacksCertificate === true && path !== '/livez' && path !== '/readyz')
+    const isProbe = path === '/livez' || path === '/readyz';
+    const { allowPlaintext, users } = this.#security;
+    const isPrivate = !allowPlaintext && principalOf(connection, users) === unrestricted;
+    if (lacksCertificate === true && !isProbe)
       reply(401, 'Present a client certificate; `rsl-server certs` creates one.');
     else if (connection.pendingResponses > pipelinedRequestsMax)
       reply(429, `More than ${pipelinedRequestsMax} requests are pipelined.`);
     else if (host === undefined && request.httpVersion === '1.1') reply(400, 'Send a Host header.');
     else if (expect.toLowerCase() !== '100-continue')
       reply(417, 'The Expect header may only be 100-continue.');
-    else if (typeof handler === 'function') handler(request, response);
-    else reply(path === '/livez' ? 200 : 503, `The server is ${handler}.`);
+    else if (typeof handler !== 'function')
+      reply(path === '/livez' ? 200 : 503, `The server is ${handler}.`);
+    else if (isProbe || !isPrivate) handler(request, response);
+    else {
+      stream.holdDuring(isFromOtherAccount(connection.socket)).then(
+        (isOther) => (isOther ? reply(403, otherAccountMessage) : handler(request, response)),
+        (error: Error) => reply(503, error.message),
+      );
+    }
   }
 
   #onMalformed({ code }: NodeJS.ErrnoException, stream: Duplex): void {
@@ -345,6 +360,10 @@ function leaveStage({ allowance, socket }: Connection): void {
  * stays in memory until the earlier responses have been sent.
  */
 const pipelinedRequestsMax = 4;
+
+const otherAccountMessage =
+  "Without TLS or a login, only the server's account and root may use this port. " +
+  'Start the server with --users-file, --tls-cert or --allow-plaintext.';
 
 const formatBody = (message: string): string => `${JSON.stringify({ message })}\n`;
 

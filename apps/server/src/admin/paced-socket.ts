@@ -26,6 +26,7 @@ export class PacedSocket extends Duplex {
   #pacer: Pacer;
   #input: Buffer = Buffer.alloc(0);
   #wantsInput = false;
+  #isHeld = false;
 
   constructor(socket: Socket, pacer: Pacer) {
     // Disable buffering, so that requests cannot pile up while this stream is paused.
@@ -55,6 +56,15 @@ export class PacedSocket extends Duplex {
     this.#requestTurn();
   }
 
+  /** Passes on no further input until `check` has settled. Returns its result. */
+  holdDuring<T>(check: Promise<T>): Promise<T> {
+    this.#isHeld = true;
+    return check.finally(() => {
+      this.#isHeld = false;
+      this.#requestTurn();
+    });
+  }
+
   override _read(): void {
     this.#wantsInput = true;
     this.#requestTurn();
@@ -78,7 +88,7 @@ export class PacedSocket extends Duplex {
   }
 
   #requestTurn(): void {
-    if (this.destroyed) return;
+    if (this.destroyed || this.#isHeld) return;
     if (this.#input.length === 0) this.#socket.resume();
     else if (this.#wantsInput || this.writableEnded)
       this.#pacer.request(this.remoteAddress, this.#takeTurn);

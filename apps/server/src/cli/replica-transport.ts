@@ -21,7 +21,7 @@ export function createNetwork(
     security.registerForTlsReload(tcpListener(separate ?? listen, { ...options, ...limits }));
   const createEndpoint = () => {
     const endpoint = tcpEndpoint({ listen, ...options, clients: limits });
-    const { reloadTls, tlsStatus } = security.registerForTlsReload(endpoint);
+    const { reloadTls, tlsStatus } = security.registerForTlsReload(endpoint, { servesPeers: true });
     return { ...endpoint, clients: { ...endpoint.clients, reloadTls, tlsStatus } };
   };
   const createRdma = () =>
@@ -31,7 +31,9 @@ export function createNetwork(
     (separate ?? listen) === listen
       ? createEndpoint()
       : {
-          transport: security.registerForTlsReload(tcp({ listen, ...options })),
+          transport: security.registerForTlsReload(tcp({ listen, ...options }), {
+            servesPeers: true,
+          }),
           clients: createListener(),
         };
   // With `both`, small messages such as votes use RDMA, and commands and snapshots use TCP.

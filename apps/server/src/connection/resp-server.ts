@@ -6,6 +6,7 @@ import { budgetOf, type MemoryBudget, shareOf, type WorkShare } from '@rsl/clien
 import type { Users } from '@rsl/client';
 import {
   type AcceptedConnection,
+  bindOptionsOf,
   descriptorBudget,
   formatAddress,
   type HostPort,
@@ -96,7 +97,7 @@ export class RespServer {
       });
       const { host, port } = options.listen;
       // `exclusive` keeps `node:cluster` from sharing or closing the port.
-      server.listen({ host, port, backlog, exclusive: true }, resolve);
+      server.listen({ ...bindOptionsOf(host), port, backlog, exclusive: true }, resolve);
     });
     return new RespServer(server, options);
   }

@@ -10,7 +10,7 @@ export interface SecuritySettings extends TlsFiles {
   /** Defaults to `required`. */
   readonly tlsClientCerts?: 'required' | 'optional';
   readonly usersFile?: string;
-  /** Allows unencrypted connections on non-loopback addresses. */
+  /** Allows unencrypted connections from other machines, and from other accounts. */
   readonly allowPlaintext: boolean;
 }
 
@@ -30,7 +30,7 @@ export function addSecurityOptions(command: Command): void {
       new Option('--tls-client-certs <rule>', clientCertsHelp).choices(['required', 'optional']),
     )
     .option('--users-file <path>', 'users, roles and password hashes; see `rsl-server users`')
-    .option('--allow-plaintext', 'accept unencrypted connections on non-loopback addresses', false);
+    .option('--allow-plaintext', 'admit other machines and accounts without TLS', false);
 }
 
 export const acceptsPlaintext = (settings: SecuritySettings): boolean =>

@@ -17,6 +17,7 @@ export class ServerSecurity {
   /** Performs the TLS handshakes on the Redis port. Undefined without TLS. */
   readonly tlsAcceptor: TlsAcceptor | undefined;
   readonly users: Users | undefined;
+  readonly allowPlaintext: boolean;
   readonly #settings: SecuritySettings & { readonly group: string };
   readonly #logger: Logger;
   readonly #ports: TlsControl[] = [];
@@ -28,6 +29,7 @@ export class ServerSecurity {
     const { group, tlsClientCerts, tlsMode: mode, usersFile } = settings;
     this.#settings = settings;
     this.#logger = logger;
+    this.allowPlaintext = settings.allowPlaintext;
     try {
       if (usersFile !== undefined) this.users = createUsers(readUsersFile(usersFile));
       if (!usesTls(settings)) return;
@@ -56,9 +58,13 @@ export class ServerSecurity {
     );
   }
 
-  /** Registers `port` to receive the new certificates on every reload, and returns it. */
-  registerForTlsReload<Port extends TlsControl>(port: Port): Port {
-    this.#ports.push(port);
+  /**
+   * Registers `port` to receive the new certificates on every reload, and returns it. The port for
+   * peers comes first, because it also needs a certificate with which it can dial.
+   */
+  registerForTlsReload<Port extends TlsControl>(port: Port, { servesPeers = false } = {}): Port {
+    if (servesPeers) this.#ports.unshift(port);
+    else this.#ports.push(port);
     return port;
   }
 

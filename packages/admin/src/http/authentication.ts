@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RslError } from '@rsl/core';
 import { roles } from '@rsl/core/protocol';
 import type { RslNode } from '@rsl/node';
+import { isFromOtherAccount } from '@rsl/transport-tcp';
 import type { AdminOptions, AdminTarget, AdminUser } from '../api.ts';
 import { HttpError } from './reply.ts';
 
@@ -20,7 +21,7 @@ export async function authenticateRequest(
   if (users !== undefined && basic !== undefined)
     return checkPassword(users, Buffer.from(basic, 'base64'), request, response);
   if (authenticate === undefined && users === undefined) {
-    if (target.tlsStatus?.() === undefined) return { name: 'anonymous', role: 'read-only' };
+    if (target.tlsStatus?.() === undefined) return admitAnonymous(request, target);
     const advice = 'Pass `users` to startNode, or `authenticate` to adminHandler.';
     throw new HttpError(401, `The node uses TLS, so requests need credentials. ${advice}`);
   }
@@ -30,6 +31,17 @@ export async function authenticateRequest(
   if (typeof user.name === 'string' && roles.includes(user.role))
     return { name: user.name, role: user.role };
   throw new TypeError(`authenticate must return undefined, or a name and one of ${roles.join()}`);
+}
+
+async function admitAnonymous(
+  { socket }: IncomingMessage,
+  { allowPlaintext }: AdminTarget,
+): Promise<AdminUser> {
+  if (allowPlaintext === true || !(await isFromOtherAccount(socket)))
+    return { name: 'anonymous', role: 'read-only' };
+  const advice =
+    'Pass `users` or `allowPlaintext` to startNode, or `authenticate` to adminHandler.';
+  throw new HttpError(403, `Without a login, only the node's account and root may read. ${advice}`);
 }
 
 async function checkPassword(

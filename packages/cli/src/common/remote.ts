@@ -252,8 +252,8 @@ export async function withPolling<T>(work: Promise<T>, poll: () => Promise<void>
  * listen address can be dialed.
  */
 export function toDialAddress({ host, port }: HostPort): HostPort {
-  if (host === '0.0.0.0') return { host: '127.0.0.1', port };
-  return { host: host === '::' ? '::1' : host, port };
+  // `::` accepts IPv4 too, and unlike `::1`, 127.0.0.1 exists even where IPv6 is turned off.
+  return { host: host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host, port };
 }
 
 /**

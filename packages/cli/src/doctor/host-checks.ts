@@ -1,7 +1,7 @@
 /** Checks the clock, the limit on open files, and the certificates of a member. */
 import { spawnSync } from 'node:child_process';
 import { defaultTimings, silentLogger } from '@rsl/core';
-import { descriptorBudget, tlsAcceptor } from '@rsl/transport-tcp';
+import { checkMemberTls, descriptorBudget, tlsAcceptor } from '@rsl/transport-tcp';
 import { formatTimeLeft } from '../common/format.ts';
 import { readTlsFiles, usesTls } from '../common/tls-files.ts';
 import {
@@ -90,7 +90,7 @@ export function checkOpenFileLimit(settings: DoctorSettings, { local }: RunningS
 }
 
 /** Checks the TLS certificates. Throws if the server would refuse to start with them. */
-export function checkCertificates(settings: DoctorSettings): readonly Finding[] {
+export async function checkCertificates(settings: DoctorSettings): Promise<readonly Finding[]> {
   if (!usesTls(settings)) return [skipped('TLS is off', 'to turn it on, run `rsl certs`')];
   const { group, id } = settings;
   const findings: Finding[] = [];
@@ -98,7 +98,9 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   const error = (_: object, message: string): void =>
     void findings.push(fail(message, 'check --id, --group, --tls-cert and --tls-ca'));
   const logger = { ...silentLogger, error };
-  const acceptor = tlsAcceptor({ tls: readTlsFiles(settings), group, id, logger });
+  const tls = readTlsFiles(settings);
+  await checkMemberTls(tls);
+  const acceptor = tlsAcceptor({ tls, group, id, logger });
   const { caExpiresAt, expiresAt } = acceptor.tlsStatus() ?? {};
   acceptor.close();
   if (id === undefined) findings.push(skipped('issuer and identity are unchecked', 'pass --id'));

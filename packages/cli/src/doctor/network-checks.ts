@@ -4,6 +4,7 @@ import { connect, createServer, isIPv6 } from 'node:net';
 import { isRslError, type PeerAddress, silentLogger } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import {
+  bindOptionsOf,
   dialTls,
   formatAddress,
   type HostPort,
@@ -73,7 +74,7 @@ async function checkPort(
   // starting server can still take the real port. If the real port is privileged, use it after all,
   // to check that this user has permission.
   const port = address.port < unprivilegedPortMin ? address.port : 0;
-  const server = createServer().listen({ host: address.host, port });
+  const server = createServer().listen({ ...bindOptionsOf(address.host), port });
   try {
     await once(server, 'listening');
     return ok(`${name} is free`);

@@ -28,6 +28,9 @@ type Accept = Parameters<ClientListener['serve']>[0];
 /** True if the process has data of the group, which may therefore be about to start. */
 type IsStored = (group: string) => boolean;
 
+/** `requiresLogin` is true if the clients of every group must log in. */
+type RouterContext = ProcessContext & { readonly requiresLogin?: boolean };
+
 export class GroupRouter {
   readonly #listener: ClientListener;
   readonly #isStored: IsStored;
@@ -42,7 +45,7 @@ export class GroupRouter {
   /** Opens the listener. `context.limits` determine the size of its frames. */
   static async open(
     listen: Factory<ClientListener>,
-    context: ProcessContext,
+    context: RouterContext,
     isStored: IsStored,
   ): Promise<GroupRouter> {
     const limits = { ...context.limits, ...connectionLimitsOf(context.limits.commandBytesMax) };
@@ -50,13 +53,14 @@ export class GroupRouter {
     return new GroupRouter(listener, context, isStored);
   }
 
-  private constructor(listener: ClientListener, context: ProcessContext, isStored: IsStored) {
+  private constructor(listener: ClientListener, context: RouterContext, isStored: IsStored) {
     this.#listener = listener;
     this.#isStored = isStored;
     this.#budget = budgetOf(context.clock);
     this.#access = new AccessControl(undefined, context.logger, context.clock);
     this.#stopTicks = context.clock.everyMs(gatewayTickMs, () => this.#onTick());
-    listener.serve((connection) => this.#accept(connection));
+    const { requiresLogin = false } = context;
+    listener.serve((connection) => this.#accept(connection), { requiresLogin });
   }
 
   /**

@@ -160,7 +160,7 @@ class Gateway<C, R> implements ClientServer {
       leaderHint,
       ...bounds,
     };
-    listener.serve((connection: ClientConnection) => {
+    const accept = (connection: ClientConnection): GatewayConnection => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({
         connection,
@@ -171,7 +171,8 @@ class Gateway<C, R> implements ClientServer {
       });
       this.#connections.add(gatewayConnection);
       return gatewayConnection;
-    });
+    };
+    listener.serve(accept, { requiresLogin: options.users !== undefined });
     const onChange = (): void => this.#sendLeaderHints(bounds.share.requests);
     replica.on('leading', onChange);
     replica.on('following', onChange);

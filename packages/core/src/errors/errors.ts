@@ -103,6 +103,7 @@ export class CorruptionError extends RslError {
  * - `peer-port`: the port accepts only replicas.
  * - `not-serving`: the replica does not serve clients at the moment.
  * - `too-many-connections`: the replica has reached its limit on client connections.
+ * - `other-account`: the replica admits only the account that runs it, and root.
  * - `tls`: one end refused the certificate of the other, or only one end uses TLS.
  */
 export type ConnectFailureReason =
@@ -116,6 +117,7 @@ export type ConnectFailureReason =
   | 'peer-port'
   | 'not-serving'
   | 'too-many-connections'
+  | 'other-account'
   | 'tls';
 
 /** A client's attempt to connect to one address failed. The message starts with the address. */

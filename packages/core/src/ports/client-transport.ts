@@ -102,9 +102,13 @@ export interface ClientListener {
   readonly address: string;
   /**
    * Starts accepting connections. The listener calls `accept` for each new connection, and `accept`
-   * returns that connection's event handlers. Call `serve` only once.
+   * returns that connection's event handlers. Call `serve` only once. `requiresLogin` means that
+   * clients must log in, so the listener need not keep out the other accounts of its machine.
    */
-  serve(accept: (connection: ClientConnection) => ClientConnectionEvents): void;
+  serve(
+    accept: (connection: ClientConnection) => ClientConnectionEvents,
+    options?: { readonly requiresLogin: boolean },
+  ): void;
   /** Closes the listener and all its connections. No event follows. Idempotent. */
   close(): Promise<void>;
 }

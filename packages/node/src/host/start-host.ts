@@ -77,7 +77,8 @@ export async function openHost(
     });
     opened.unshift(sharedTransport);
     const isStored = (group: string): boolean => storage.hasDirectory(group);
-    const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
+    const access = { ...context, requiresLogin: settings.users !== undefined };
+    const router = network.clients && (await GroupRouter.open(network.clients, access, isStored));
     if (router !== undefined) opened.unshift(router);
     const shared = {
       transport: sharedTransport,

@@ -60,6 +60,7 @@ export interface NodeParts {
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
   readonly users: Users | undefined;
+  readonly network: { readonly allowPlaintext: boolean };
   readonly tls: TlsControl;
 }
 
@@ -98,6 +99,8 @@ export class RunningNode extends NodeEventEmitter {
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
   readonly users: Users | undefined;
+  /** The option of the same name, which `adminHandler` follows too. */
+  readonly allowPlaintext: boolean;
   readonly reloadTls: TlsControl['reloadTls'];
   readonly tlsStatus: TlsControl['tlsStatus'];
   /** The server for remote clients. Set by `startNode`, before it resolves. */
@@ -127,6 +130,7 @@ export class RunningNode extends NodeEventEmitter {
     this.#listedMembers = parts.listedMembers;
     this.#backups = new BackupQueue(replica, snapshots, parts.dataDir);
     this.users = users;
+    this.allowPlaintext = parts.network.allowPlaintext;
     groupMonitorOf(this);
   }
 

@@ -25,7 +25,9 @@ export interface Network {
    * when a custom transport may have bound the same address.
    */
   readonly toleratesClientPortInUse?: boolean;
-  /** The transports and listeners that use TLS. They all have the same TLS options. */
+  /** The `allowPlaintext` option. */
+  readonly allowPlaintext: boolean;
+  /** The transport and then the listener, if they use TLS. Both have the same TLS options. */
   readonly tlsControls: readonly TlsControl[];
 }
 
@@ -37,7 +39,7 @@ export function resolveNetwork(
   options: NetworkOptions,
   ownMember: PeerAddress | undefined,
 ): Network {
-  const { clients = {}, listen } = options;
+  const { allowPlaintext = false, clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = ownMember?.addresses ?? {};
   const hasSeparateClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
   const givenTls = resolveTls(options);
@@ -66,6 +68,7 @@ export function resolveNetwork(
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
       toleratesClientPortInUse:
         needsDefaultListener && !hasSeparateClientPort && !isLocalNode(options),
+      allowPlaintext,
       tlsControls,
     };
   }
@@ -76,9 +79,9 @@ export function resolveNetwork(
   // options are reported under the name `clients`.
   const listener = listenerAt(hasSeparateClientPort ? clientAddress : settings.listen);
   if (!needsDefaultListener || hasSeparateClientPort)
-    return { transport, clients: listener, tlsControls };
+    return { transport, clients: listener, allowPlaintext, tlsControls };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
-  return { ...endpoint, tlsControls: tls === undefined ? [] : [endpoint] };
+  return { ...endpoint, allowPlaintext, tlsControls: tls === undefined ? [] : [endpoint] };
 }
 
 /**
@@ -143,7 +146,7 @@ function securityOptionsFor(
   tls: TlsOptions | undefined,
   address: string,
 ): Pick<TcpOptions, 'allowPlaintext' | 'tls'> {
-  if (tls !== undefined) return { tls };
+  if (tls !== undefined) return { allowPlaintext, tls };
   if (allowPlaintext || isLoopback(parseHostPort('members', address).host))
     return { allowPlaintext };
   throw new InvalidOptionError(

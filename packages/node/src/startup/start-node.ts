@@ -129,7 +129,7 @@ export async function assembleNode(
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
   const rest = { clock, effects, dataDir: shared?.dataDir ?? dataDir, listedMembers: members };
-  const node = new RunningNode({ ...parts, ...rest, isLocal });
+  const node = new RunningNode({ ...parts, ...rest, isLocal, network });
   if (!isLocal) warnOfMembership(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());

@@ -56,6 +56,12 @@ export const refusalReasons = {
   'own-process': { code: 11, description: 'the process dialed its own address' },
   'group-already-joined': { code: 12, description: 'another replica of the group uses this link' },
   'client-port': { code: 13, description: 'this port accepts only clients' },
+  'other-account': {
+    code: 14,
+    description:
+      'without TLS or a login, the port admits only its own account and root; ' +
+      'run as that account, or start its node with tls or allowPlaintext',
+  },
   'tls-required': { code: 32, description: 'the port accepts only TLS; set the tls option' },
   'tls-version': { code: 33, description: 'peers must use TLS 1.3' },
   'no-certificate': { code: 34, description: 'a TLS certificate is required; set tls.cert' },
@@ -73,6 +79,12 @@ export const refusalReasons = {
   },
   'not-authorized': { code: 38, description: 'the authorize hook refused the TLS certificate' },
   'authorize-failed': { code: 39, description: 'the authorize hook failed' },
+  'certificate-unusable': {
+    code: 40,
+    description:
+      'the TLS certificate has a trusted CA, but breaks a rule such as its key usage ' +
+      '(dialing needs clientAuth, and accepting serverAuth); reissue it',
+  },
 } as const;
 
 export type RefusalReason = keyof typeof refusalReasons;

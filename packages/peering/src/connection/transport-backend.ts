@@ -33,8 +33,8 @@ export interface TransportBackend {
   readonly name: string;
   /** Counters specific to this backend. */
   counters?(): Readonly<Record<string, number>>;
-  /** Called when the transport starts serving `group` as replica `id`. */
-  onGroupOpened?(group: string, id: number): void;
+  /** Throws RSL_INVALID_OPTION if the transport cannot serve `group` as replica `id`. */
+  checkGroup?(group: string, id: number): void;
   createListener(context: TransportContext, handler: PeerHandler): PeerListener;
   /** Opens a connection. The caller sends its hello from `onConnect`. */
   dial(

@@ -91,11 +91,11 @@ export class PeerTransport implements Transport {
     if (this.#endpoints.has(group)) {
       throw new InvalidOptionError('group', `this transport already serves '${group}'`);
     }
+    this.#links.linkDeps.backend.checkGroup?.(group, local.id);
     const endpoint = new PeerEndpoint({ ...local }, events, this.#links, () => {
       this.#endpoints.delete(group);
     });
     this.#endpoints.set(group, endpoint);
-    this.#links.linkDeps.backend.onGroupOpened?.(group, local.id);
     return endpoint;
   }
 

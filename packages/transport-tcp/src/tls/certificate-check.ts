@@ -3,7 +3,8 @@
  * While a connection is open, the trusted CAs can change and certificates can expire, so this
  * module checks the issuers and expiry dates itself.
  */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
+import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { TlsIdentity } from './api.ts';
 import { findIdentities, type IdentityRules } from './identity.ts';
 import type { TlsProblem } from './refusals.ts';
@@ -13,6 +14,7 @@ export interface PresentedChain {
   readonly intermediates: readonly X509Certificate[];
   /** The code with which OpenSSL rejected the chain, such as `INVALID_PURPOSE`. */
   readonly opensslError: string | undefined;
+  readonly opensslMessage?: string | undefined;
 }
 
 export interface Trust {
@@ -43,7 +45,7 @@ export function describeInvalidity(
 }
 
 export function checkChain(
-  { certificate, intermediates, opensslError }: PresentedChain,
+  { certificate, intermediates, opensslError, opensslMessage }: PresentedChain,
   { authorities, rules }: Trust,
   nowMs: number,
 ): Verified | TlsProblem {
@@ -69,6 +71,11 @@ export function checkChain(
   if (Number.isFinite(expiresAtMs) && expiresAtMs <= nowMs) {
     const detail = `a CA of ${name} expired at ${new Date(expiresAtMs).toISOString()}`;
     return { reason: 'certificate-expired', detail };
+  }
+  if (Number.isFinite(expiresAtMs)) {
+    const cause = `${opensslMessage ?? 'invalid'}, ${opensslError}`;
+    const detail = `${name} has a trusted CA, but OpenSSL rejects it (${cause})`;
+    return { reason: 'certificate-unusable', detail };
   }
   const code = opensslError === undefined ? '' : `${opensslError}, `;
   const evidence = `(${code}SHA-256 fingerprint ${certificate.fingerprint256})`;
@@ -109,4 +116,35 @@ function findChainExpiry(
   const remaining = intermediates.filter((candidate) => candidate !== issuer);
   const viaIssuerMs = issuer ? findChainExpiry(issuer, remaining, authorities) : -Infinity;
   return Math.min(expiryOf(certificate), Math.max(viaIssuerMs, ...anchors.map(expiryOf)));
+}
+
+/**
+ * Exposes OpenSSL's verification result. The public `authorized` property cannot be used, because
+ * Node sets it only on sockets created by `tls.connect` or a `tls.Server`.
+ */
+interface SocketWithHandle {
+  readonly ssl?: { verifyError?(): NodeJS.ErrnoException | string | null };
+}
+
+const intermediatesMax = 6;
+
+/** Returns what the other end has presented, after the handshake. */
+export function readChain(socket: TLSSocket): PresentedChain | undefined {
+  const certificates: X509Certificate[] = [];
+  let entry: Partial<DetailedPeerCertificate> | null | undefined = socket.getPeerCertificate(
+    /* detailed */ true,
+  );
+  while (entry?.raw !== undefined && certificates.length <= intermediatesMax) {
+    certificates.push(new X509Certificate(entry.raw));
+    entry = entry.issuerCertificate === entry ? undefined : entry.issuerCertificate;
+  }
+  const [certificate, ...intermediates] = certificates;
+  if (certificate === undefined) return undefined;
+  const error = (socket as SocketWithHandle).ssl?.verifyError?.();
+  // Deno returns the error code as a string, which is empty if the chain is valid.
+  if (typeof error === 'string')
+    return { certificate, intermediates, opensslError: error || undefined };
+  // Only null means success. Treat a missing `verifyError` as a failed verification.
+  const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');
+  return { certificate, intermediates, opensslError, opensslMessage: error?.message };
 }

@@ -3,13 +3,12 @@
  * closes open connections whose certificate has expired or is no longer accepted after a reload. It
  * also warns before our own certificate or a CA expires.
  */
-import { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import type { DetailedPeerCertificate, SecureContext, TLSSocket } from 'node:tls';
+import type { SecureContext, TLSSocket } from 'node:tls';
 import type { Clock, Logger } from '@rsl/core';
 import { RateLimitedLog } from '@rsl/peering';
 import type { AuthorizeRequest, TlsIdentity } from './api.ts';
-import { checkChain, expiryOf, subjectNameOf, type PresentedChain } from './certificate-check.ts';
+import { checkChain, expiryOf, readChain, subjectNameOf } from './certificate-check.ts';
 import { describeIdentities, describeIdentity, hasMemberIdentity } from './identity.ts';
 import type { TlsProblem } from './refusals.ts';
 import { TlsSession } from './session.ts';
@@ -28,7 +27,6 @@ const warningIntervalMs = 3_600_000;
 const expiryWarningMs = 30 * 24 * 3_600_000;
 /** The maximum number of connection problems that are logged in any ten seconds. */
 const loggedProblemsMax = 64;
-const intermediatesMax = 6;
 /** How many connections a reload checks at once, to avoid flooding the `authorize` hook. */
 const concurrentRechecksMax = 64;
 
@@ -108,23 +106,23 @@ export class TlsContext {
     await this.renewConnections();
   }
 
-  /** Logs an error if peers with our settings would not accept us as member `id` of `group`. */
-  checkOwnIdentity(group: string, id: number): void {
+  /** Explains why peers with our settings would not accept us as member `id` of `group`, if so. */
+  findOwnIdentityProblem(group: string, id: number): string | undefined {
     const { hasAuthorizeHook, rules } = this.#settings;
     const result = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
     // The rules may cover only the other members. In that case, our certificate cannot be checked.
     const isUnlisted = rules.member?.every(
       ({ identity }) => !hasMemberIdentity([identity], group, id),
     );
-    if (result === undefined || isUnlisted === true) return;
+    if (result === undefined || isUnlisted === true) return undefined;
     const isRefused = 'reason' in result;
-    if (!isRefused && (hasAuthorizeHook || hasMemberIdentity(result.identities, group, id))) return;
+    if (!isRefused && (hasAuthorizeHook || hasMemberIdentity(result.identities, group, id)))
+      return undefined;
     const problem = isRefused
       ? result.detail
       : `its certificate identifies ${describeIdentities(result.identities)}`;
     const member = describeIdentity({ kind: 'member', group, id });
-    const message = `peers will refuse this replica as ${member}: ${problem}`;
-    this.#environment.logger.error({ event: 'tls-own-certificate', group }, message);
+    return `peers will refuse this replica as ${member}: ${problem}`;
   }
 
   /** Logs a connection problem, at most once every ten seconds for each host and reason. */
@@ -243,31 +241,3 @@ const expired: TlsProblem = {
   reason: 'certificate-expired',
   detail: 'its certificate, or a CA in its chain, has expired',
 };
-
-/**
- * Exposes OpenSSL's verification result. The public `authorized` property cannot be used, because
- * Node sets it only on sockets created by `tls.connect` or a `tls.Server`.
- */
-interface SocketWithHandle {
-  readonly ssl?: { verifyError?(): { readonly code?: string } | string | null };
-}
-
-function readChain(socket: TLSSocket): PresentedChain | undefined {
-  const certificates: X509Certificate[] = [];
-  let entry: Partial<DetailedPeerCertificate> | null | undefined = socket.getPeerCertificate(
-    /* detailed */ true,
-  );
-  while (entry?.raw !== undefined && certificates.length <= intermediatesMax) {
-    certificates.push(new X509Certificate(entry.raw));
-    entry = entry.issuerCertificate === entry ? undefined : entry.issuerCertificate;
-  }
-  const [certificate, ...intermediates] = certificates;
-  if (certificate === undefined) return undefined;
-  const error = (socket as SocketWithHandle).ssl?.verifyError?.();
-  // Deno returns the error code as a string, which is empty if the chain is valid.
-  if (typeof error === 'string')
-    return { certificate, intermediates, opensslError: error || undefined };
-  // Only null means success. Treat a missing `verifyError` as a failed verification.
-  const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');
-  return { certificate, intermediates, opensslError };
-}

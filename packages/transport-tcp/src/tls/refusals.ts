@@ -10,6 +10,7 @@ export const tlsRefusalReasons = [
   'wrong-certificate',
   'not-authorized',
   'authorize-failed',
+  'certificate-unusable',
 ] as const;
 
 export type TlsRefusalReason = (typeof tlsRefusalReasons)[number];

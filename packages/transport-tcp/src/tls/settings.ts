@@ -32,8 +32,8 @@ export interface TlsSettings extends Trust {
   readonly requiresClientCertificate: boolean;
 }
 
-/** Who uses the options. A member listens, so it needs a certificate. A client only dials. */
-export type MemberOrClient = 'member' | 'client';
+/** A `member` accepts and dials its peers. A `server` only accepts, and a `client` only dials. */
+export type CertificateUse = 'member' | 'server' | 'client';
 
 const optionNames: OptionNames<TlsOptions> = {
   key: true,
@@ -62,7 +62,7 @@ export function checkTlsOptionNames(options: unknown): void {
 /** Validates the options, or throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
 export function parseTlsOptions(
   options: TlsOptions,
-  usedBy: MemberOrClient,
+  usedBy: CertificateUse,
   nowMs: number,
 ): TlsSettings {
   checkTlsOptionNames(options);
@@ -90,7 +90,7 @@ export function parseTlsOptions(
 
 function parseCredentials(
   { cert, key, passphrase }: TlsOptions,
-  usedBy: MemberOrClient,
+  usedBy: CertificateUse,
   nowMs: number,
 ): Pick<TlsSettings, 'chain' | 'key'> {
   if (usedBy === 'client' && key === undefined && cert === undefined)

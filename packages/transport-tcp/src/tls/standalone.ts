@@ -19,6 +19,8 @@ import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
 import { type ReadySocket, TlsHandshakes } from './handshakes.ts';
 import { describeTlsRefusal } from './refusals.ts';
+import { checkBySelfHandshake } from './self-handshake.ts';
+import { parseTlsOptions } from './settings.ts';
 
 /** Options for {@link tlsAcceptor}. */
 export interface TlsAcceptorOptions {
@@ -88,9 +90,11 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
   const { formatRefusal = (text) => `${text}\r\n`, group } = options;
   const logger = resolveLogger(options.logger);
   const acceptsMembers = options.acceptsMembers === true;
-  const security = new SecurityOptions({ tls: options.tls }, 'member');
+  const security = new SecurityOptions({ tls: options.tls }, 'server');
   const tls = security.openTls({ clock: systemClock, logger });
-  if (options.id !== undefined) tls.checkOwnIdentity(group, options.id);
+  const ownProblem =
+    options.id === undefined ? undefined : tls.findOwnIdentityProblem(group, options.id);
+  if (ownProblem !== undefined) logger.error({ event: 'tls-own-certificate', group }, ownProblem);
   const time = new PauseTolerantClock(systemClock);
   const handshakes = new TlsHandshakes(tls, { ...limits, time, count: () => {} });
   const refused = new Set<Socket>();
@@ -138,6 +142,14 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
       for (const socket of refused) socket.destroy();
     },
   };
+}
+
+/**
+ * Rejects with RSL_INVALID_OPTION if `tls` is invalid, or if OpenSSL would refuse its certificate
+ * between members, for example because of its key usage. A transport checks this when it opens.
+ */
+export async function checkMemberTls(tls: TlsOptions): Promise<void> {
+  await checkBySelfHandshake(parseTlsOptions(tls, 'member', Date.now()), 'member');
 }
 
 /** Options for {@link dialTls}. */

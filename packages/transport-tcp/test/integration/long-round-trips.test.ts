@@ -67,6 +67,8 @@ describe.each(['plaintext', 'TLS'])('with %s', (mode) => {
     const open = async (id: number) =>
       openTestPeer(id, {
         clock: network.clock,
+        // Looking up an account takes real time, in which this clock would run far ahead.
+        allowPlaintext: true,
         ...(mode === 'TLS' && { tls: await memberTls(id) }),
       });
     const [one, two] = [await open(1), await open(2)];

@@ -11,7 +11,7 @@ import { tcp } from '../../src/index.ts';
 import { closeAfterTest, closeEndpoints } from '../endpoint-helpers.ts';
 import { workerLog } from '../fixtures/worker-log.ts';
 import { closeAll, openTestPeer, until, waitUntilConnected } from '../peer-helpers.ts';
-import { memberTls, untilLogged } from '../tls/helpers.ts';
+import { fingerprintOf, memberTls, untilLogged } from '../tls/helpers.ts';
 
 afterEach(closeAll);
 afterEach(closeEndpoints);
@@ -62,7 +62,9 @@ describe('with openssl', () => {
     const cert = forged.cert + read('third.crt') + ours;
     // The first acceptor still refuses member 2, and its log would suppress a similar refusal.
     const other = await openTestPeer(1, { tls: { ...first, ca: ours } });
-    (await openTestPeer(4, { tls: { ...forged, cert, ca: ours } })).setPeers(other);
+    // Member 4 does not list itself, and so starts without checking its own certificate.
+    const members = { 1: { fingerprint: fingerprintOf(first) } };
+    (await openTestPeer(4, { tls: { ...forged, cert, ca: ours, members } })).setPeers(other);
     await untilLogged(other.logLines, /"CN=forged" is neither signed/);
   });
 

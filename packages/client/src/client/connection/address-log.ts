@@ -74,13 +74,19 @@ export class AddressLog {
 
   /** The error for a call that fails because `isRefusedEverywhere` is true. */
   refusalError(mayExecute: boolean): RslError {
-    const hasTlsError = [...this.#configured.values()].some(
-      ({ error }) => error instanceof ConnectError && error.reason === 'tls',
-    );
-    const problem = hasTlsError
-      ? `TLS prevents a connection to group ${this.#group}`
-      : `no address serves group ${this.#group}`;
-    const advice = hasTlsError ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
+    const hasFailed = (reason: ConnectError['reason']): boolean =>
+      [...this.#configured.values()].some(
+        ({ error }) => error instanceof ConnectError && error.reason === reason,
+      );
+    let problem = `no address serves group ${this.#group}`;
+    let advice = 'Check `group` and `addresses`';
+    if (hasFailed('tls')) {
+      problem = `TLS prevents a connection to group ${this.#group}`;
+      advice = 'Check `tls` on both sides';
+    } else if (hasFailed('other-account')) {
+      problem = `this account may not connect to group ${this.#group}`;
+      advice = 'Check `addresses`, and the account that runs this client';
+    }
     if (mayExecute) return this.#outcomeUnknownError(problem);
     return new RslError('RSL_CLIENT_REFUSED', ...this.#buildErrorArgs(problem, advice));
   }

@@ -97,7 +97,7 @@ const refusalsPerBurst = 5;
 /** True if the error shows a protocol or TLS mismatch between this client and the other side. */
 export const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
-    ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
+    ? ['not-rsl', 'incompatible', 'peer-port', 'other-account', 'tls'].includes(error.reason)
     : isRslError(error, 'RSL_FRAME_INVALID');
 
 export class ReplicaConnection {

@@ -35,6 +35,10 @@ afterEach(closeAll);
 
 const [tls1, tls2, tls3] = await Promise.all([memberTls(1), memberTls(2), memberTls(3)]);
 
+const bothCas = [authority.cert, otherAuthority.cert];
+/** A replica with an `authorize` hook cannot check its own identity, and so starts with any. */
+const skipOwnCheck = (tls: TlsOptions): TlsOptions => ({ ...tls, authorize: () => true });
+
 /** Replica 2 dials replica 1. */
 async function dial(first: TlsOptions | undefined, second: TlsOptions | undefined) {
   const acceptor = await openTestPeer(1, { tls: first });
@@ -82,8 +86,8 @@ test('notices a dead peer although its own writes keep completing', async () => 
 });
 
 describe('refuses a dialer, with an error on both sides, that has', async () => {
-  const foreign = { ...(await memberTls(2, {}, otherAuthority)), ca: authority.cert };
-  const otherGroup = await memberTls(2, { group: 'other' });
+  const foreign = { ...(await memberTls(2, {}, otherAuthority)), ca: bothCas };
+  const otherGroup = skipOwnCheck(await memberTls(2, { group: 'other' }));
   const client = await issueCertificate(authority, {
     commonName: 'app',
     uris: ['rsl:client/test/admin/app'],
@@ -91,9 +95,19 @@ describe('refuses a dialer, with an error on both sides, that has', async () => 
   });
   test.each([
     ['the wrong CA', foreign, /"CN=member 2" is neither signed/, /neither signed by a trusted CA/],
-    ["another member's certificate", tls3, /identifies member 3 of/, /belongs to another member/],
+    [
+      "another member's certificate",
+      skipOwnCheck(tls3),
+      /identifies member 3 of/,
+      /belongs to another member/,
+    ],
     ["another group's certificate", otherGroup, /of group "other", instead/, /belongs to another/],
-    ["a client's certificate", client, /identifies client "app"/, /belongs to another member/],
+    [
+      "a client's certificate",
+      skipOwnCheck(client),
+      /identifies client "app"/,
+      /belongs to another member/,
+    ],
     ['no TLS', undefined, /it uses plaintext/, /accepts only TLS/],
   ])('%s', async (_, tls, logged, lastError) => {
     const { acceptor, dialer } = await dial(tls1, tls);
@@ -120,7 +134,7 @@ describe('refuses the hello of a connection that has', async () => {
 });
 
 describe('refuses an acceptor that has', async () => {
-  const foreign = { ...(await memberTls(1, {}, otherAuthority)), ca: authority.cert };
+  const foreign = { ...(await memberTls(1, {}, otherAuthority)), ca: bothCas };
   test.each([
     [
       'the wrong CA',
@@ -128,7 +142,6 @@ describe('refuses an acceptor that has', async () => {
       /refused by .* neither signed/,
       /verification failed.*neither signed/,
     ],
-    ["another member's certificate", tls3, /peers will refuse this/, /identifies member 3 of/],
     ['no TLS', undefined, /it uses TLS, but this port does not/, /handshake in plaintext/],
   ])('%s', async (_, tls, logged, lastError) => {
     const { acceptor, dialer } = await dial(tls, tls2);
@@ -136,6 +149,12 @@ describe('refuses an acceptor that has', async () => {
     await untilLastError(dialer, 1, lastError);
     expect([...acceptor.peerEvents, ...dialer.peerEvents]).toEqual([]);
   });
+});
+
+test("refuses an acceptor that has another member's certificate", async () => {
+  const { acceptor, dialer } = await dial(skipOwnCheck(tls3), tls2);
+  await untilLastError(dialer, 1, /identifies member 3 of/);
+  expect([...acceptor.peerEvents, ...dialer.peerEvents]).toEqual([]);
 });
 
 test("a member's certificate cannot be used to impersonate another member", async () => {
@@ -161,7 +180,10 @@ test("a member's certificate cannot be used to impersonate another member", asyn
 });
 
 test('checks the group of each join on a shared link', async () => {
-  const { acceptor, dialer } = await connectPair(await memberTls(1, { group: undefined }), tls2);
+  const { acceptor, dialer } = await connectPair(
+    await memberTls(1, { group: undefined }),
+    skipOwnCheck(tls2),
+  );
   const other1 = openOnSameTransport(acceptor, 1, 'other');
   const other2 = openOnSameTransport(dialer, 2, 'other');
   other1.setPeers(other2);
@@ -178,13 +200,14 @@ describe('identities from', () => {
     const members = { 1: { subject: 'CN=db1' }, 2: { subject: ['CN=db2', 'CN=db2-new'] } };
     const first = { ...(await issue('db1')), members };
     await connectPair(first, { ...(await issue('db2-new')), members });
-    const { acceptor } = await dial(first, { ...tls2, members });
+    const { acceptor } = await dial(first, skipOwnCheck({ ...tls2, members }));
     await untilLogged(acceptor.logLines, /identifies no member or client/);
   });
 
   test('subjects do not make a member of a client that is named like one', async () => {
     const members = { 1: { subject: 'CN=member 1' }, 2: { subject: 'CN=db2' } };
-    const client = { ...(await clientTls({ name: 'db2' })), members };
+    const request = { commonName: 'db2', uris: ['rsl:client/test/admin/db2'], isServer: true };
+    const client = skipOwnCheck({ ...(await issueCertificate(authority, request)), members });
     const { acceptor } = await dial({ ...tls1, members }, client);
     await untilLogged(acceptor.logLines, /identifies client "db2"/);
     expect(acceptor.peerEvents).toEqual([]);
@@ -208,13 +231,13 @@ describe('identities from', () => {
       2: { fingerprint: [fingerprintOf(spare), fingerprintOf(b)] },
     };
     await connectPair({ ...a, members }, { ...b, members });
-    const { acceptor } = await dial({ ...a, members }, { ...a, members });
+    const { acceptor } = await dial({ ...a, members }, skipOwnCheck({ ...a, members }));
     await untilLogged(acceptor.logLines, /identifies member 1 of any group, instead of member 2/);
   });
 
   test('the authorize hook replace those of the certificate', async () => {
     const authorize = async () => [{ kind: 'member', group: 'test', id: 2 } as const];
-    const { acceptor, dialer } = await dial({ ...tls1, authorize }, tls3);
+    const { acceptor, dialer } = await dial({ ...tls1, authorize }, skipOwnCheck(tls3));
     await waitUntilConnected(acceptor, dialer);
     expect(acceptor.peerEvents).toEqual(['up 2']);
   });

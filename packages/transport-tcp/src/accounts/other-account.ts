@@ -1,0 +1,81 @@
+/**
+ * Tells whether the other end of a TCP connection belongs to another account of this machine than
+ * ours or root. Only Linux can tell, and only for a connection that stays on the machine.
+ */
+import { isIPv4, type Socket } from 'node:net';
+import { isLoopback } from '@rsl/peering';
+import { lookUpSockets, rowKeysOf, type SocketAddress } from './socket-table.ts';
+
+/** The kernel can skip a row if the table changes while it is being read. */
+const passesMax = 3;
+
+type Ends = Readonly<Record<'own' | 'other', SocketAddress>>;
+
+/** Returns undefined unless the system may know the account of the other end. */
+function localEndsOf(socket: Socket): Ends | undefined {
+  const { localAddress, localPort = 0, remoteAddress, remotePort = 0 } = socket;
+  if (localAddress === undefined || remoteAddress === undefined) return undefined;
+  if (!isLoopback(remoteAddress) && remoteAddress !== localAddress) return undefined;
+  return { own: [localAddress, localPort], other: [remoteAddress, remotePort] };
+}
+
+const isTrusted = (uid: number): boolean => uid === 0 || uid === process.geteuid?.();
+
+/** True if a TCP connection was reset. Its input can still be read, and its port be reused. */
+function isReset(socket: Socket): boolean {
+  const handle = Reflect.get(socket, '_handle') as { getpeername?(out: object): number } | null;
+  return socket.destroyed || (handle?.getpeername?.({}) ?? 0) < 0;
+}
+
+/**
+ * Resolves with the user ID of the first open socket among `keys`. `unlisted` means that there is
+ * none, and `unavailable` that the system lists no sockets.
+ */
+async function findAccount(
+  socket: Socket,
+  keys: readonly string[],
+): Promise<number | 'unavailable' | 'unlisted'> {
+  for (let pass = 0; pass < passesMax; pass++) {
+    const { isAvailable, rows } = await lookUpSockets(keys);
+    if (!isAvailable) return 'unavailable';
+    if (isReset(socket)) break;
+    const row = keys.map((key) => rows.get(key)).find((found) => found?.isOpen);
+    if (row !== undefined) return row.uid;
+  }
+  return 'unlisted';
+}
+
+const callers = new WeakMap<Socket, Promise<boolean>>();
+
+/**
+ * Resolves with true if an accepted socket comes from an account of this machine other than the
+ * process's own and root, or if the caller has closed it, which hides its account. Resolves with
+ * false if the system cannot tell: off Linux, or for a connection from another machine. Rejects if
+ * the process has run out of file descriptors. Each socket is looked up only once.
+ */
+export function isFromOtherAccount(socket: Socket): Promise<boolean> {
+  const result = callers.get(socket) ?? checkCaller(socket);
+  callers.set(socket, result);
+  return result;
+}
+
+async function checkCaller(socket: Socket): Promise<boolean> {
+  if (process.platform !== 'linux') return false;
+  const ends = localEndsOf(socket);
+  // A socket that was reset has lost its remote address. A Unix socket has neither address.
+  if (ends === undefined) return isReset(socket);
+  const account = await findAccount(socket, rowKeysOf(ends.other, ends.own));
+  return account === 'unlisted' || (account !== 'unavailable' && !isTrusted(account));
+}
+
+/** Resolves with the user ID of the other account that a dialed socket has reached, if any. */
+export async function findOtherListener(socket: Socket): Promise<number | undefined> {
+  const ends = process.platform === 'linux' ? localEndsOf(socket) : undefined;
+  if (ends === undefined) return undefined;
+  const [ip, port] = ends.other;
+  // Until the connection is accepted, it belongs to the socket that listens on the port.
+  const hosts = [ip, ...(isIPv4(ip.replace(/^::ffff:/, '')) ? ['0.0.0.0'] : []), '::'];
+  const listeners = hosts.flatMap((host) => rowKeysOf([host, port]));
+  const account = await findAccount(socket, [...rowKeysOf(ends.other, ends.own), ...listeners]);
+  return typeof account === 'number' && !isTrusted(account) ? account : undefined;
+}
