@@ -10,6 +10,7 @@ import {
   type StateOwner,
   type StoredPosition,
 } from '@rsl/core';
+import { checkPath } from '@rsl/core/protocol';
 import { incompleteResetHistory } from '@rsl/core/internal';
 import type { Store, WorkStore } from '@rsl/machine';
 import Database from 'better-sqlite3';
@@ -109,6 +110,7 @@ export class SqliteStore implements Store {
   constructor(file: string) {
     if (typeof file !== 'string' || file.trim() === '' || file === ':memory:')
       throw new InvalidOptionError('file', `expected the path of a file, got "${String(file)}"`);
+    checkPath('file', file.trim());
     this.#file = resolve(file.trim());
   }
 

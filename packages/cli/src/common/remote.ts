@@ -6,7 +6,7 @@ import type { ConnectAdminOptions } from '@rsl/node/internal';
 import { formatAddress, type HostPort, isLoopback, type TlsMode } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseGroupName, parseHostPort, parseReplicaId } from './option-parsers.ts';
-import { readPasswordFile } from './read-secret.ts';
+import { readLoginPassword } from './read-secret.ts';
 import { readTlsFiles, type TlsFiles, toFlagError, usesTls } from './tls-files.ts';
 
 export interface PasswordFlags {
@@ -297,8 +297,7 @@ export function connectOptionsOf(
 }
 
 function readCredentials({ passwordFile, user }: PasswordFlags): ConnectAdminOptions['auth'] {
-  const { RSL_PASSWORD: envPassword = '' } = process.env;
-  const password = passwordFile === undefined ? envPassword : readPasswordFile(passwordFile);
+  const password = readLoginPassword(passwordFile);
   if (password !== '') return { username: user ?? 'default', password };
   if (user === undefined && passwordFile === undefined) return undefined;
   const reason = 'the password is missing; put it in this file, or set RSL_PASSWORD';

@@ -2,7 +2,7 @@
 import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { decodeText, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import type { ClientCertificateMatch, TlsIdentity, TlsMode, TlsOptions, TlsStatus } from './api.ts';
 import {
   checkChain,
@@ -124,10 +124,9 @@ const notPemMessage = (content: string): string =>
   `contains no valid ${content} in PEM format; pass the contents of the file, not its path`;
 
 function textOf(option: string, pem: unknown): string {
-  if (pem instanceof Uint8Array) return Buffer.from(pem).toString('latin1');
   const problem = pem === undefined ? 'is required' : 'expected a string or Buffer in PEM format';
-  check(typeof pem === 'string', option, problem);
-  return pem;
+  check(typeof pem === 'string' || pem instanceof Uint8Array, option, problem);
+  return decodeText(`tls.${option}`, pem);
 }
 
 function parseCertificates(option: string, pem: unknown): X509Certificate[] {
