@@ -85,7 +85,10 @@ export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]:
 export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   /** The name of the replica group. */
   readonly group: string;
-  /** 1 to 64 client addresses of replicas, which need not lead, or of TCP load balancers. */
+  /**
+   * 1 to 64 client addresses of replicas, which need not lead, or of TCP load balancers. A client
+   * also learns the current members' addresses, and dials those if these fail.
+   */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /** The user name and password to log in with. Replicas without `users` ignore the password. */

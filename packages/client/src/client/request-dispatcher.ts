@@ -9,6 +9,7 @@ import {
   type Clock,
   type Logger,
   type Random,
+  type ReplicaStatus,
   RslError,
   type SessionId,
   type Slot,
@@ -35,7 +36,12 @@ import type {
   WatchRequest,
   Welcome,
 } from '../protocol/client-messages.ts';
-import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
+import {
+  confirmIntervalMs,
+  internalTimeoutMs,
+  parseJsonObject,
+  parsePong,
+} from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import { CallPacing } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
@@ -91,6 +97,7 @@ export class RequestDispatcher<C, R> {
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
   #isOpeningSession = false;
+  #isLearningMembers = false;
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
   /** The last command that was sent at all, and the last that was sent on an earlier connection. */
@@ -304,6 +311,27 @@ export class RequestDispatcher<C, R> {
     this.#requests.requeueAll();
     this.#queries.resendAll();
     this.#scheduleSend();
+    void this.#learnMembers();
+  }
+
+  /** Fetches the members' addresses, once for each configuration that a replica reports. */
+  async #learnMembers(): Promise<void> {
+    const configuration = this.#connection.knownMembers.unlearnedConfiguration;
+    if (configuration === undefined || this.#isLearningMembers) return;
+    this.#isLearningMembers = true;
+    try {
+      const deadlineMs = this.#options.clock.nowMs() + internalTimeoutMs;
+      const { bytes } = await this.request({ what: 'status' }, deadlineMs);
+      const status = parseJsonObject(bytes) as unknown as ReplicaStatus;
+      if (status.groupId === this.#connection.groupId)
+        this.#connection.knownMembers.onStatus(status);
+    } catch (err) {
+      // The next welcome or leader hint starts another attempt.
+      this.#options.logger.debug({ err }, "failed to learn the members' addresses");
+    }
+    this.#isLearningMembers = false;
+    if (this.#connection.knownMembers.unlearnedConfiguration !== configuration)
+      void this.#learnMembers();
   }
 
   #onMessage(message: ClientMessage): void {
@@ -320,6 +348,7 @@ export class RequestDispatcher<C, R> {
       case 'denied':
         return this.#onDenied(message);
       case 'leader':
+        void this.#learnMembers();
         return this.#connection.onLeaderHint(message);
       case 'changes':
         return this.#onChanges(message);

@@ -114,7 +114,9 @@ export class ReplicaConnection {
   /** True from when the calls have failed because of a refusal until the next call or welcome. */
   #isRefused = false;
   #retryAtMs = 0;
+  #fallbackAtMs = 0;
   #upSinceMs = 0;
+  #downSinceMs = 0;
   #leaderAddress = ''; // As reported by the connected replica, unless it leads.
   readonly #backoff: AddressBackoff;
   readonly #addressLog: AddressLog;
@@ -137,7 +139,7 @@ export class ReplicaConnection {
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
     this.#addressLog = new AddressLog(options.group, options.addresses);
-    this.#knownMembers = new KnownMembers(options.addresses.length);
+    this.#knownMembers = new KnownMembers(options.addresses);
   }
 
   get address(): string | undefined {
@@ -146,6 +148,10 @@ export class ReplicaConnection {
 
   get groupId(): string | undefined {
     return this.#groupId;
+  }
+
+  get knownMembers(): KnownMembers {
+    return this.#knownMembers;
   }
 
   get isUp(): boolean {
@@ -212,8 +218,9 @@ export class ReplicaConnection {
       if (dial !== this.#move?.dial && runningMs() >= dial.startedAtMs + timings.connectTimeoutMs)
         this.#fail(dial, `handshake timed out after ${timings.connectTimeoutMs} ms`);
     }
-    if (this.isUp) this.#dialLeader();
-    else if (clock.nowMs() >= this.#retryAtMs) this.#dialNext();
+    if (this.isUp) return this.#dialLeader();
+    if (clock.nowMs() >= this.#retryAtMs) this.#dialNext();
+    if (clock.nowMs() >= this.#fallbackAtMs) this.#dialFallbacks();
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
@@ -278,7 +285,23 @@ export class ReplicaConnection {
     this.#loginError = undefined;
     this.#addressLog.onDial(address);
     this.#dial(address, { isRedirect: false });
-    this.#retryAtMs = clock.nowMs() + dialDelayMs * this.#dials.size;
+    this.#retryAtMs = clock.nowMs() + dialDelayMs * this.#configuredDialCount;
+  }
+
+  /** Dials the members' own addresses. Their failures neither delay other dials nor fail calls. */
+  #dialFallbacks(): void {
+    if (this.#isClosed || this.#loginError !== undefined) return;
+    const { clock, timings } = this.#options;
+    for (const address of this.#knownMembers.fallbackAddresses) {
+      const isDialing = [...this.#dials].some((dial) => dial.address === address);
+      if (isDialing || !isSafeToDial(address, this.#options)) continue;
+      this.#dial(address, { isRedirect: true });
+      this.#fallbackAtMs = clock.nowMs() + timings.cooldownMsMin;
+    }
+  }
+
+  get #configuredDialCount(): number {
+    return [...this.#dials].filter(({ isRedirect }) => !isRedirect).length;
   }
 
   #dial(address: string, { isRedirect }: Pick<Dial, 'isRedirect'>): void {
@@ -374,8 +397,13 @@ export class ReplicaConnection {
     // A replica without a group may be about to join another group of the same name, in which this
     // client's session ID belongs to someone else.
     if (groupId === undefined && this.#groupId !== undefined) return this.#fail(dial, description);
-    if (!this.#tryAdoptGroup(message))
+    // On the client's network, an address from a replica may lead to a test copy of the group.
+    const isOtherGroup =
+      dial.isRedirect && this.#groupId !== undefined && groupId !== this.#groupId;
+    if (isOtherGroup || !this.#tryAdoptGroup(message))
       return this.#fail(dial, this.#describeOtherGroup(message), { isRefusal: true });
+    if (message.members === undefined && this.#knownMembers.wasRemoved(replica))
+      return this.#fail(dial, `${description}, and has been removed from the group`);
     const isStillLeaderless = replica === this.#replicaId && condition === noLeaderCondition;
     if (!isStillLeaderless || this.#failureCount >= leaderlessDialsMax)
       return this.#use(dial, message, roundTripMs);
@@ -414,7 +442,7 @@ export class ReplicaConnection {
         { event: 'group-restored', previous, groupId },
         'moving to a group that was restored from a backup; it may lack recent commands',
       );
-      this.#knownMembers = new KnownMembers(this.#options.addresses.length);
+      this.#knownMembers = new KnownMembers(this.#options.addresses);
     }
     this.#groupId = groupId;
     return true;
@@ -457,9 +485,11 @@ export class ReplicaConnection {
     this.#move = undefined;
     dial.connection.close();
     this.#backoff.onDisconnect(address, /* connectedMs */ 0, clock.nowMs());
-    if (dial.isRedirect) return logger?.debug({ address, reason }, 'not moving to the leader');
+    if (dial.isRedirect && this.isUp)
+      return logger?.debug({ address, reason }, 'not moving to the leader');
     const kind = isRefusal ? 'refusal' : 'no-answer';
     this.#addressLog.record(address, { kind, description: reason, error });
+    if (dial.isRedirect) return;
     if (isRefusal && (this.#refusalCount += 1) < refusalsMax) {
       this.#retryAtMs = clock.nowMs() + this.#options.timings.retryMsMin;
       return this.#refusalCount % refusalsPerBurst === 0 ? undefined : this.#dialNext();
@@ -468,8 +498,12 @@ export class ReplicaConnection {
     // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
     // quickly if every address refuses.
     const retryAtMs = this.#nextRetryAtMs(isRefusal && !haveAllRefused ? 0 : this.#failureCount);
-    this.#retryAtMs = Math.min(retryAtMs, this.#dials.size > 0 ? this.#retryAtMs : Infinity);
-    if (!haveAllRefused || this.#dials.size > 0) return;
+    const isDialing = this.#configuredDialCount > 0;
+    this.#retryAtMs = Math.min(retryAtMs, isDialing ? this.#retryAtMs : Infinity);
+    if (!haveAllRefused || isDialing) return;
+    // Wait only briefly for the members' own addresses, because they may be unreachable.
+    const downMs = clock.nowMs() - this.#downSinceMs;
+    if (this.#dials.size > 0 && downMs < this.#options.timings.responseTimeoutMsMin) return;
     this.#isRefused = true;
     on.refused();
   }
@@ -492,6 +526,7 @@ export class ReplicaConnection {
     this.#recordReplicaReached(reason, error);
     this.#leaderAddress = '';
     this.#current = undefined;
+    this.#downSinceMs = this.#fallbackAtMs = nowMs;
     connection.close();
     this.#retryAtMs = this.#nextRetryAtMs(/* exponent */ 0);
     this.#options.on.down(reason);
