@@ -1,5 +1,6 @@
 /** Collects the problems found while inspecting a log or snapshot directory. */
 import { InvalidOptionError, RslError, type Slot } from '@rsl/core';
+import { toAccessError } from './data-files.ts';
 
 const listedProblemsMax = 1_000;
 
@@ -36,6 +37,7 @@ export async function withDirectoryErrors<T>(directory: string, run: () => Promi
       throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
     if (code !== 'EACCES' && code !== 'EPERM') throw cause;
     const problem = `${directory}: permission denied; check owner and mode (${message})`;
-    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
+    const fallback = new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
+    throw toAccessError(cause, directory) ?? fallback;
   }
 }

@@ -123,7 +123,7 @@ test("a replica does not vote with another member's data or a stale copy of its 
 });
 
 test('replicas retain their votes after a move to another disk with --moved', async () => {
-  // Copied files may be stale, so without --moved all three members would stop voting.
+  // Copied files may be stale, so without --moved all three members would refuse to start.
   group = await ServerGroup.create([1, 2, 3]);
   await group.createGroup(1, 2, 3);
   const before = await group.connect(1);

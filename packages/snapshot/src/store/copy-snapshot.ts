@@ -7,6 +7,8 @@ import {
   type OptionNames,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
+import { checkFilesAccess } from '@rsl/storage/data-files';
+import { isCommittedFileName } from './file-names.ts';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';
@@ -54,6 +56,7 @@ export async function copySnapshot(
   const { directory, group, meta, signal } = options;
   const storeOptions = resolveStoreOptions(directory, {});
   const context = { group, logger: silentLogger, isBackup: true };
+  checkFilesAccess(directory, (name) => isCommittedFileName(name) || /^lock\.\d+$/.test(name));
   const store = await FileSnapshotStore.open(directory, storeOptions, context, nodeFileSystem);
   try {
     const snapshots = await store.list();
