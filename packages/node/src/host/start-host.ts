@@ -15,6 +15,7 @@ import {
 } from '@rsl/core/protocol';
 import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
+import { checkMemoryStorage } from '../storage/memory-storage.ts';
 import { resolveNetwork } from '../startup/network.ts';
 import type { HostOptions, RslHost } from './api.ts';
 import { GroupStorage } from './group-storage.ts';
@@ -52,6 +53,7 @@ export async function openHost(
   const context = { ...createOpenContext({ group: '', self: id, limits }), clock, random, logger };
   const network = resolveNetwork(settings, settings.ownMember);
   const log = withOptionPrefix('log', () => sharedFileLog(join(dataDir, 'log'), settings.log));
+  checkMemoryStorage(settings, [dataDir, join(dataDir, 'log'), join(dataDir, 'groups')]);
   checkNotSingleNode(dataDir);
   /** What has been opened so far, in the order in which to close it. */
   const opened: { close(): Promise<void> }[] = [];

@@ -15,6 +15,7 @@ import { checkWorkerModule } from '@rsl/core/internal';
 import { checkPath, checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { checkId, parseMembers } from '../addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from '../api.ts';
+import { checkedStoreOf } from '../storage/memory-storage.ts';
 
 const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   limits: true,
@@ -160,7 +161,9 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine({ machine, queryTimeoutMs, store }: NodeOptions): ResolvedMachine {
+export function resolveMachine(options: NodeOptions): ResolvedMachine {
+  const { machine, queryTimeoutMs } = options;
+  const store = checkedStoreOf(options);
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };

@@ -10,6 +10,7 @@ import { createAdministration } from '../administration/administration.ts';
 import type { LocalNodeOptions, NodeMachine, NodeOptions, RslNode } from '../api.ts';
 import { FailureReporter } from '../running/failure-report.ts';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
+import { checkedStorageOf } from '../storage/memory-storage.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import {
   checkDirectoryKind,
@@ -32,7 +33,7 @@ import { OwnAddressUpdater } from '../membership/own-address.ts';
 import { prepareMachine } from './node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
 import { recentOutcomesIn } from '../storage/recent-outcomes-file.ts';
-import { checkDataFormats, resolveStorage, type Storage } from '../storage/storage.ts';
+import { checkDataFormats, type Storage } from '../storage/storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';
 
 /**
@@ -95,7 +96,7 @@ export async function assembleNode(
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
-  const { log, snapshots } = resolveStorage(options);
+  const { log, snapshots } = checkedStorageOf(options);
   const network = shared?.network ?? resolveNetwork(options, ownMember);
   const reporter = new FailureReporter(options, group, logger);
   const { changes, retired } = createConfigChange(options);
