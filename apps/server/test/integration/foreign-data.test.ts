@@ -1,9 +1,10 @@
 /** `recover`, `replay` and `start` must refuse the data directory of another application. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { freePort } from '@rsl/fixtures/free-port.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { defineMachine } from '@rsl/machine';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { connect, startNode } from '@rsl/node';
@@ -67,4 +68,15 @@ test('malformed bundles neither stop a new server nor block its recovery', async
   await node.close();
   await recover({ ...flags, builtIn }, operator);
   expect(existsSync(flags.to)).toBe(true);
+});
+
+test('a server refuses a copy of its directory', async () => {
+  const { flags, options } = await setUp();
+  await (await startNode({ ...options, machine: new KeyValueMachine(0) })).close();
+  cpSync(flags.data, flags.to, { recursive: true, filter: (path) => !/lock\.\w+$/.test(path) });
+  const args = ['start', '--id', '1', '--members', `1=${options.members[1]}`, '--data', flags.to];
+  const refused = new ServerProcess(...args, '--client', '127.0.0.1:0');
+  onTestFinished(() => refused.signal('SIGKILL'));
+  expect((await refused.waitForStderr()) + refused.output).toMatch(/is a copy.*--moved/);
+  expect(await refused.exitCode).toBe(1);
 });

@@ -1,5 +1,4 @@
 /** `startHost`: opens the log and the port that the nodes of many groups share. */
-import fs from 'node:fs';
 import { join } from 'node:path';
 import { type Factory, type Logger, openSharedTransport, RslError } from '@rsl/core';
 import { GroupRouter, withOptionPrefix } from '@rsl/client/internal';
@@ -14,6 +13,7 @@ import {
   type Transport,
 } from '@rsl/core/protocol';
 import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
+import { checkHostDirectory } from '../storage/check-directory.ts';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
 import { checkMemoryStorage } from '../storage/memory-storage.ts';
 import { resolveNetwork } from '../startup/network.ts';
@@ -30,7 +30,8 @@ import { type HostParts, RunningHost } from './running-host.ts';
  *
  * - RSL_INVALID_OPTION, before anything is created.
  * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, or if the packages were bundled.
- * - RSL_WRONG_STORE if `dataDir` belongs to a single node from `startNode`, or to another ID.
+ * - RSL_WRONG_STORE if `dataDir` belongs to a single node from `startNode` or to another ID, is a
+ *   copy, or holds another program's files.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the host cannot listen on its address.
  */
@@ -54,7 +55,7 @@ export async function openHost(
   const network = resolveNetwork(settings, settings.ownMember);
   const log = withOptionPrefix('log', () => sharedFileLog(join(dataDir, 'log'), settings.log));
   checkMemoryStorage(settings, [dataDir, join(dataDir, 'log'), join(dataDir, 'groups')]);
-  checkNotSingleNode(dataDir);
+  checkHostDirectory(dataDir);
   /** What has been opened so far, in the order in which to close it. */
   const opened: { close(): Promise<void> }[] = [];
   const close = async (): Promise<void> => {
@@ -63,7 +64,7 @@ export async function openHost(
     if (errors.length > 0) throw errors[0];
   };
   try {
-    const openLog = await log.open(context);
+    const openLog = await log.open({ ...context, refusesCopies: true });
     opened.unshift(openLog);
     checkOwnId(openLog, settings);
     warnOfFileSystem(dataDir, logger);
@@ -95,17 +96,6 @@ export async function openHost(
     await close().catch(() => {});
     throw error;
   }
-}
-
-/** The log detects a single node too, but only if that node keeps its log in `dataDir`. */
-function checkNotSingleNode(dataDir: string): void {
-  if (!['snapshots', 'log-location'].some((name) => fs.existsSync(join(dataDir, name)))) return;
-  throw new RslError(
-    'RSL_WRONG_STORE',
-    `${dataDir} belongs to a single node; open it with startNode, or give the host another ` +
-      'directory. To move the group to a host, stop its clients, call node.backup(), and pass ' +
-      'that backup to host.restoreBackup()',
-  );
 }
 
 function checkOwnId(log: OpenSharedLog, { dataDir, id }: HostSettings): void {

@@ -1,6 +1,13 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Clock, type Logger, RslError, type SharedTransport, startReplica } from '@rsl/core';
+import {
+  type Clock,
+  type Logger,
+  type PeerAddress,
+  RslError,
+  type SharedTransport,
+  startReplica,
+} from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { combineTlsControls, defaultGroup, resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
@@ -29,11 +36,11 @@ import {
   forwardedOptionsOf,
   ownEngineOptions,
 } from './options.ts';
-import { OwnAddressUpdater } from '../membership/own-address.ts';
+import { OwnAddressUpdater, readExpectedAddresses } from '../membership/own-address.ts';
 import { prepareMachine } from './node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
 import { recentOutcomesIn } from '../storage/recent-outcomes-file.ts';
-import { checkDataFormats, type Storage } from '../storage/storage.ts';
+import { checkDataDirectory, type Storage } from '../storage/storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';
 
 /**
@@ -52,7 +59,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  * - RSL_INVALID_MACHINE if the machine's module or one of its packages cannot be copied or loaded,
  *   or if the module starts a node.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, to a host, or to the other kind of
- *   node (local or not), or if `log` is not the log that it last used.
+ *   node (local or not), if it is a copy or holds another program's files, or if `log` is not
+ *   the log that it last used.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
  *   replace it.
  * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.
@@ -94,16 +102,16 @@ export async function assembleNode(
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
   const { clock = shared?.clock, dataDir, effects, group = defaultGroup, id, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
-  const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
   const { log, snapshots } = checkedStorageOf(options);
-  const network = shared?.network ?? resolveNetwork(options, ownMember);
+  const network = shared?.network ?? resolveNetwork(options, findMember(members, id));
   const reporter = new FailureReporter(options, group, logger);
   const { changes, retired } = createConfigChange(options);
   const ownsLog = dataDir !== undefined && shared === undefined;
   const isLocal = isLocalNode(options);
-  if (dataDir !== undefined) await checkDataFormats(dataDir);
+  if (dataDir !== undefined) await checkDataDirectory(options, dataDir);
   const machine = await prepareMachine(options, members, logger, shared);
+  const peerOptions = peerOptionsOf(options, members);
   const unmark = ownsLog ? await claimDirectory(options, dataDir, log, logger) : undefined;
   // Create the machine last. It may open a database, which only `startReplica` would close.
   const { instance, stateMachine } = resolveMachine({ ...options, machine });
@@ -119,7 +127,7 @@ export async function assembleNode(
     ...(shared ? { sharedTransport: shared.transport } : ownEngineOptions(options, log, network)),
     snapshots,
     configChange: changes,
-    peers: members.filter((member) => member !== ownMember),
+    ...peerOptions,
   }).catch((error: unknown) => {
     unmark?.();
     reporter.write(error);
@@ -145,6 +153,14 @@ export async function assembleNode(
     new OwnAddressUpdater(replica, changes, { members, listen, dataDir, logger }).start();
   return node;
 }
+
+const findMember = (members: readonly PeerAddress[], id: number): PeerAddress | undefined =>
+  members.find((member) => member.id === id);
+
+const peerOptionsOf = ({ dataDir, id, listen }: NodeOptions, members: readonly PeerAddress[]) => ({
+  peers: members.filter((member) => member.id !== id),
+  expectedAddresses: readExpectedAddresses({ members, listen, dataDir }, id),
+});
 
 /** Checks that `dataDir` is this node's. May return a function to call if the start then fails. */
 async function claimDirectory(

@@ -8,6 +8,8 @@ import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } f
 import { checkSnapshotFormats } from '@rsl/snapshot/inspect';
 import type { NodeOptions, NodeSnapshotOptions } from '../api.ts';
 import { checkAddressFormat } from '../membership/own-address.ts';
+import { checkNodeAccess, checkNoForeignFiles, type Subdirectory } from './check-directory.ts';
+import { checkNotOlderData } from './check-older-data.ts';
 
 export interface Storage {
   readonly log: Factory<LogStore>;
@@ -20,12 +22,24 @@ export function resolveStorage(options: NodeOptions): Storage {
 }
 
 /**
- * Rejects with RSL_INCOMPATIBLE if a later RSL version has written to `dataDir`. Call it before
- * opening the log, which checks only its own format, and then writes to its files.
+ * Rejects if `dataDir` is not for this process, holds another program's files, or has a format of
+ * another RSL version. Call it before opening the log, which checks only its own files, and then
+ * writes to them.
  */
-export async function checkDataFormats(dataDir: string): Promise<void> {
+export async function checkDataDirectory(options: NodeOptions, dataDir: string): Promise<void> {
+  const { log, machine, snapshots: given } = options;
+  const isDefined = hasMethod(machine, 'create') && !hasMethod(machine, 'execute');
+  const hasOwnStore =
+    hasMethod(given, 'saveNow') || hasMethod((given as NodeSnapshotOptions)?.store, 'open');
+  const used: Subdirectory[] = [];
+  if (!hasMethod(log, 'open')) used.push('log');
+  if (!hasOwnStore) used.push('snapshots');
+  if (isDefined) used.push('releases');
+  checkNodeAccess(dataDir, used);
+  checkNoForeignFiles(dataDir, used);
   checkAddressFormat(dataDir);
   await checkSnapshotFormats(directoryOf({ dataDir }, 'snapshots'));
+  if (isDefined) await checkNotOlderData(dataDir);
 }
 
 function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): string {
