@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { defaultLimits } from '@rsl/core';
 import { expect, test } from 'vitest';
+import { nvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import {
   append,
@@ -129,9 +130,9 @@ test('refuses a file in memory unless it is allowed', async ({ skip }) => {
   if (!fs.existsSync('/dev/shm')) skip('needs /dev/shm');
   const file = createTempFilePath();
   const refusal = { code: 'RSL_DEVICE_UNAVAILABLE', message: expect.stringContaining('reboot') };
-  const open = (allowMemoryStorage?: boolean) => openLog(file, { bytes: MiB, allowMemoryStorage });
+  const open = (options = {}) => nvmLog(file, { bytes: MiB, ...options }).open(createContext());
   await expect(open()).rejects.toMatchObject(refusal);
   expect(fs.existsSync(file)).toBe(false);
-  await (await open(true)).close();
+  await (await open({ allowMemoryStorage: true })).close();
   await expect(open()).rejects.toMatchObject(refusal);
 });

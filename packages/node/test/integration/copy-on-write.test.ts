@@ -12,7 +12,7 @@ test('a node reports the full disk, resumes by itself, and can close meanwhile',
   const { writeSync } = fs;
   let isFull = true;
   vi.spyOn(fs, 'writeSync').mockImplementation((fd, bytes, ...rest) => {
-    const isLogWrite = bytes.buffer instanceof SharedArrayBuffer;
+    const isLogWrite = (bytes as unknown as Uint8Array).buffer instanceof SharedArrayBuffer;
     if (isFull && isLogWrite) throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
     return writeSync(fd, bytes, ...rest);
   });
@@ -30,7 +30,7 @@ test('a node reports the full disk, resumes by itself, and can close meanwhile',
       ),
     { timeout: 30_000 },
   );
-  expect(await group.balanceOn(1)).toBeGreaterThan(before);
+  expect(await group.balanceOn(1)).toBeGreaterThan(before as bigint);
 
   isFull = true;
   const last = deposit().catch((error) => error);

@@ -1,6 +1,7 @@
 /** Tests that a node which other machines can reach refuses to keep its files in memory. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { silentLogger } from '@rsl/core';
 import { TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
@@ -29,7 +30,7 @@ describe('files in memory', () => {
     if (process.platform !== 'linux') skip('needs Linux');
   });
 
-  test.each([
+  test.each<[string, (path: string) => object]>([
     ['dataDir', (dataDir: string) => ({ dataDir })],
     ['a log', (path: string) => ({ log: fileLog(path) })],
     ['a snapshot store', (path: string) => ({ snapshots: { store: fileSnapshots(path) } })],
@@ -53,8 +54,8 @@ describe('files in memory', () => {
 
   test('a host refuses them too, and its option covers its nodes', async () => {
     const { exposed, group, memory, path } = await setUp();
-    const { id, logger, machine, members } = group.options(1, [1]);
-    const options = { id, logger, members, ...exposed, dataDir: path };
+    const { id, machine, members } = group.options(1, [1]);
+    const options = { id, logger: silentLogger, members, ...exposed, dataDir: path };
     await expect(startHost(options)).rejects.toMatchObject(refusalOf(path));
     expect(fs.readdirSync(memory)).toEqual([]);
     const host = await startHost({ ...options, allowMemoryStorage: true });
