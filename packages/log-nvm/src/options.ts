@@ -23,8 +23,8 @@ export interface NvmLogOptions {
   readonly allowMemoryStorage?: boolean;
   /**
    * Declares that the file was moved here rather than copied. Without this option, a replica does
-   * not start if its log appears to be a copy. Unsafe if the original file, or another copy, was used
-   * to vote after this file was made. Defaults to false.
+   * not start if its log appears to be a copy. Unsafe if the original file, or another copy, was
+   * used to vote after this file was made. Defaults to false.
    */
   readonly moved?: boolean;
 }

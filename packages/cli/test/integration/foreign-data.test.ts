@@ -7,7 +7,7 @@ import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
 import { freePort } from '@rsl/fixtures/free-port.ts';
 import { append, createContext } from '@rsl/fixtures/log-file/records.ts';
 import { fileLog } from '@rsl/log-file';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Start, Step } from '../foreign/steps.ts';
 import { copy, expectDone, expectRefused, Workspace, write } from '../foreign/table.ts';
 
@@ -189,7 +189,9 @@ test('a log from before the first released version keeps its draft', async () =>
   await expectRefused(directory, steps.node(data), /RSL_INCOMPATIBLE.*before commit 0fd7b2993/);
 });
 
-describe.skipIf(process.getuid === undefined)('what root has left', () => {
+describe('what root has left', () => {
+  beforeEach(({ skip }) => skip(process.getuid === undefined, 'needs POSIX users'));
+
   test.each<[Start['kind'], string]>([
     ['node', '.'],
     ['node', 'log'],
