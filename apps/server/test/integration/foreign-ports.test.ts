@@ -11,6 +11,7 @@ import { adminHandler } from '@rsl/admin';
 import { createAuthority, issueCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { silentLogger as logger } from '@rsl/core';
 import { connect, hashPassword, startHost, startNode } from '@rsl/node';
+import { memoryLog, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { parseAddress } from '@rsl/transport-tcp';
 import { serveDashboard } from 'rsl/src/status/dashboard-command.ts';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -23,6 +24,7 @@ import { ServerUnderTest } from '../server-under-test.ts';
 
 const canSwitchAccounts = process.platform === 'linux' && process.geteuid?.() === 0;
 const wait = { timeout: 20_000 };
+const log = { segmentBytes: 4 * 1024 * 1024 };
 const anyPort = '127.0.0.1:0';
 const users = `app admin ${await hashPassword('sesame', { cost: 10 })}\n`;
 const auth = { username: 'app', password: 'sesame' };
@@ -55,8 +57,16 @@ async function freeAddress() {
   return address;
 }
 
-const open = async (options) =>
-  closeLater(await startNode({ machine: machine(), dataDir: newDirectory(), logger, ...options }));
+/** Files and a worker thread for every node would take most of the time. */
+async function open({ isolation = 'inline', ...options }) {
+  const storage =
+    isolation === 'thread'
+      ? { dataDir: newDirectory(), log }
+      : { log: memoryLog(), snapshots: { store: memorySnapshots(new MemorySnapshotDisk()) } };
+  return closeLater(
+    await startNode({ machine: machine(), ...storage, isolation, logger, ...options }),
+  );
+}
 
 /** Starts a group of one member, and returns the node and its address. */
 async function startGroup({ id = 1, ...options } = {}) {
@@ -123,6 +133,7 @@ const openHost = async (address: string, options = {}) =>
       id: 1,
       members: { 1: address },
       dataDir: newDirectory(),
+      log,
       logger,
       ...options,
     }),
@@ -210,7 +221,7 @@ describe('another account', () => {
   });
 
   const clientPorts = {
-    node: async (options) => (await startGroup(options)).address,
+    node: async (options) => (await startGroup({ ...options, isolation: 'thread' })).address,
     async 'separate client port'(options) {
       const [tcp, client] = [await freeAddress(), await freeAddress()];
       await (await open({ id: 1, members: { 1: { tcp, client } }, ...options })).createGroup();
