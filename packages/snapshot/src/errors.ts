@@ -1,5 +1,5 @@
 /** Converts file system errors and unknown thrown values to the library's error types. */
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { RslError } from '@rsl/core';
 import { isOutOfSpace } from '@rsl/storage';
 import { toAccessError } from '@rsl/storage/data-files';
 
@@ -22,13 +22,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
   } catch (error) {
     throw toStorageError(file, error);
   }
-}
-
-/** Throws RSL_INVALID_OPTION unless the file system would accept `path` as a path. */
-export function checkPath(option: string, path: unknown): void {
-  if (typeof path === 'string' && path !== '' && !path.includes('\0')) return;
-  const actual = typeof path === 'string' ? JSON.stringify(path) : typeof path;
-  throw new InvalidOptionError(option, `expected a path, got ${actual}`);
 }
 
 export const toError = (cause: unknown): Error =>

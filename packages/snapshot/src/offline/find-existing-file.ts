@@ -1,7 +1,8 @@
 /** The check that keeps a restore from mixing its files with existing data. */
 import fs from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkPath, withStorageErrors } from '../errors.ts';
+import { checkPath } from '@rsl/core/protocol';
+import { withStorageErrors } from '../errors.ts';
 
 /**
  * A subdirectory deeper than this counts as a file, so that a cycle of symbolic links cannot make

@@ -4,6 +4,7 @@ import { type Logger, LogTruncatedError, RslError, type Slot, type StateMachine 
 import { OfflineState } from '@rsl/core/internal';
 import {
   checkInteger,
+  checkPath,
   type DecidedLog,
   emptyMembership,
   sameInitialState,
@@ -11,7 +12,7 @@ import {
   type Value,
 } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
-import { checkPath, toError } from '../errors.ts';
+import { toError } from '../errors.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { streamContent } from '../stream-content.ts';

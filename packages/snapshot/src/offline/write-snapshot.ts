@@ -5,9 +5,13 @@
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { InvalidOptionError, silentLogger } from '@rsl/core';
-import { realTimers, type SnapshotDescriptor, type SnapshotMeta } from '@rsl/core/protocol';
+import {
+  checkPath,
+  realTimers,
+  type SnapshotDescriptor,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { isForeignFile } from '@rsl/storage/data-files';
-import { checkPath } from '../errors.ts';
 import { committedPath, isDraftFileName } from '../store/file-names.ts';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';

@@ -1,7 +1,6 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
-import { checkPath } from '../errors.ts';
+import { checkInteger, checkOptionNames, checkPath, jsRuntime } from '@rsl/core/protocol';
 import { withDefaults } from '../options.ts';
 import type { Compression } from './file-format.ts';
 
