@@ -9,6 +9,7 @@ import { recordingLogger } from './recording-logger.ts';
 const security = {
   tls: undefined,
   users: undefined,
+  allowPlaintext: false,
   createAcceptorWithOptionalCerts: () => undefined,
 };
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`;

@@ -16,7 +16,7 @@ const marker = 'MARKER_4111';
 type State = { users: Map<string, object>; byName: Record<string, object> };
 
 /** Each way to fail, by its name. */
-const failures: Record<string, (state: State, text: string) => unknown> = {
+const failures = {
   message: (_, text) => {
     throw new Error(`no user ${text}`, { cause: new Error(text) });
   },
@@ -36,10 +36,13 @@ const failures: Record<string, (state: State, text: string) => unknown> = {
   // These keys are the argument of an earlier call.
   mapKey: ({ users }) => Object.assign([...users.values()][0] ?? {}, { run() {} }),
   objectKey: ({ byName }) => Object.assign(Object.values(byName)[0] ?? {}, { run() {} }),
-};
+} satisfies Record<string, (state: State, text: string) => unknown>;
 
-type Failing = { how: string; text: string };
-const fail = (state: State, { how, text }: Failing) => void failures[how]?.(state, text);
+type How = keyof typeof failures;
+const names = Object.keys(failures) as How[];
+
+type Failing = { how: How; text: string };
+const fail = (state: State, { how, text }: Failing) => void failures[how](state, text);
 const quotingSchema = {
   '~standard': {
     version: 1,
@@ -53,10 +56,12 @@ test('the log names each call that fails, but none of its arguments', async () =
   const lines: string[] = [];
   const log = (fields: object, message: string) =>
     void lines.push(`${message} ${inspect(fields, { depth: null, showHidden: true })}`);
-  const names = Object.keys(failures);
   // The log's rate is limited for each handler, so each way to fail has its own.
-  const forEach = <T>(prefix: string, value: T) =>
-    Object.fromEntries(names.map((how) => [`${prefix}-${how}`, value]));
+  const forEach = <Prefix extends string, T>(prefix: Prefix, value: T) =>
+    Object.fromEntries(names.map((how) => [`${prefix}-${how}`, value])) as Record<
+      `${Prefix}-${How}`,
+      T
+    >;
   const machine = defineMachine({
     state: (): State => ({ users: new Map(), byName: {} }),
     effects: forEach('effect', effect<Failing>()),
@@ -64,7 +69,7 @@ test('the log names each call that fails, but none of its arguments', async () =
     commands: {
       ...forEach('command', fail),
       ...forEach('timer', fail),
-      checked: (_: State, text: string) => text,
+      checked: (_: State, text: unknown) => text,
       add(state: State, name: string) {
         state.users.set(name, {});
         state.byName[name] = {};
@@ -88,7 +93,7 @@ test('the log names each call that fails, but none of its arguments', async () =
   });
   onTestFinished(() => node.close());
   await node.createGroup();
-  const client = connect({ addresses: [group.address(1)] });
+  const client = connect<typeof machine>({ addresses: [group.address(1)] });
   onTestFinished(() => client.close());
 
   await node.commands.add(`${marker}_earlier`, patiently);

@@ -11,13 +11,13 @@ const hasIpv6 =
 const isRoot = process.geteuid?.() === 0;
 
 /** A socket belongs to the account that creates it. */
-async function asAccount(uid: number | undefined, create) {
+async function asAccount<T>(uid: number | undefined, create: () => Promise<T>) {
   if (uid === undefined) return create();
-  process.seteuid(uid);
+  process.seteuid?.(uid);
   try {
     return await create();
   } finally {
-    process.seteuid(0);
+    process.seteuid?.(0);
   }
 }
 
@@ -27,7 +27,7 @@ async function listen(host = '127.0.0.1', uid?: number) {
   await asAccount(uid, () => once(server.listen(0, host), 'listening'));
   return async (target = host, callerUid?: number) => {
     const caller = new net.Socket();
-    const { port } = server.address();
+    const { port } = server.address() as net.AddressInfo;
     const [[accepted]] = await asAccount(callerUid, () =>
       Promise.all([once(server, 'connection'), once(caller.connect(port, target), 'connect')]),
     );
@@ -66,18 +66,21 @@ describe('on Linux', () => {
     [0, false],
     [1_001, false],
     [1_002, true],
-  ])('for account 1001, account %i is another: %s', async ([uid, isOther], { skip }) => {
+  ] as const)('for account 1001, account %i is another: %s', async ([uid, isOther], { skip }) => {
     if (!isRoot) skip('needs root');
     const { accepted } = await (await listen())(undefined, uid);
     expect(await asAccount(1_001, () => isFromOtherAccount(accepted))).toBe(isOther);
   });
 
   // The kernel lists a closed socket under root, or not at all.
-  test.each(['destroy', 'resetAndDestroy'])('trusts no caller after its %s', async (method) => {
-    const { accepted, caller } = await (await listen())();
-    await once(caller[method](), 'close');
-    expect(await isFromOtherAccount(accepted)).toBe(true);
-  });
+  test.each(['destroy', 'resetAndDestroy'] as const)(
+    'trusts no caller after its %s',
+    async (method) => {
+      const { accepted, caller } = await (await listen())();
+      await once(caller[method](), 'close');
+      expect(await isFromOtherAccount(accepted)).toBe(true);
+    },
+  );
 
   test('admits a caller that has closed only its sending side', async () => {
     const { accepted, caller } = await (await listen())();
@@ -102,7 +105,9 @@ describe('on Linux', () => {
   ])('if opening the tables fails with %s, the result is %s', async (code, expected) => {
     const { accepted } = await (await listen())();
     const error = Object.assign(new Error(code), { code });
-    const open = vi.spyOn(fs, 'open').mockImplementation((...args) => args.at(-1)(error));
+    const open = vi
+      .spyOn(fs, 'open')
+      .mockImplementation((...args) => (args.at(-1) as (error: Error) => void)(error));
     onTestFinished(() => open.mockRestore());
     expect(await isFromOtherAccount(accepted).catch(() => 'rejected')).toBe(expected);
   });

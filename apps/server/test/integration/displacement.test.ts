@@ -79,7 +79,12 @@ describe('on the admin port,', () => {
       logger: silentLogger,
     });
     onTestFinished(() => node.close());
-    const security = { tls: undefined, users, createAcceptorWithOptionalCerts: () => undefined };
+    const security = {
+      tls: undefined,
+      users,
+      allowPlaintext: false,
+      createAcceptorWithOptionalCerts: () => undefined,
+    };
     const timeouts = { requestTimeoutMs: never, guestResponseTimeoutMs: never };
     const allLimits = { ...adminLimits, connectionsMax, ...timeouts, ...limits };
     const server = new AdminServer(security, silentLogger, allLimits);

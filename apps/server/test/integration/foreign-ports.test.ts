@@ -10,9 +10,9 @@ import { connect as connectTls } from 'node:tls';
 import { adminHandler } from '@rsl/admin';
 import { createAuthority, issueCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { silentLogger as logger } from '@rsl/core';
-import { connect, hashPassword, startHost, startNode } from '@rsl/node';
+import { connect, hashPassword, type NodeOptions, startHost, startNode } from '@rsl/node';
 import { memoryLog, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
-import { parseAddress } from '@rsl/transport-tcp';
+import { parseHostPort } from 'rsl/src/common/option-parsers.ts';
 import { serveDashboard } from 'rsl/src/status/dashboard-command.ts';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { AdminServer } from '../../src/admin/admin-server.ts';
@@ -20,6 +20,7 @@ import { defaultClientLimits } from '../../src/client-limits.ts';
 import { RespServer } from '../../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
 import { ServerSecurity } from '../../src/security/server-security.ts';
+import { SnapshotTracker } from '../../src/snapshots/snapshot-tracker.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const canSwitchAccounts = process.platform === 'linux' && process.geteuid?.() === 0;
@@ -31,9 +32,15 @@ const auth = { username: 'app', password: 'sesame' };
 const authority = await createAuthority();
 const tlsOf = (id: number) => issueMemberCertificate(authority, { group: 'default', id });
 
+type Options = Partial<
+  Pick<NodeOptions<KeyValueMachine>, 'id' | 'group' | 'isolation' | 'tls' | 'allowPlaintext'>
+>;
+
 const machine = () => new KeyValueMachine(1_000);
 
-function closeLater(part) {
+const keysOf = <T extends object>(table: T) => Object.keys(table) as (keyof T & string)[];
+
+function closeLater<Part extends { close(): unknown }>(part: Part) {
   onTestFinished(async () => void (await part.close()));
   return part;
 }
@@ -47,7 +54,7 @@ function newDirectory() {
 async function listen(server: net.Server) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  return `127.0.0.1:${server.address().port}`;
+  return `127.0.0.1:${(server.address() as net.AddressInfo).port}`;
 }
 
 async function freeAddress() {
@@ -58,7 +65,10 @@ async function freeAddress() {
 }
 
 /** Files and a worker thread for every node would take most of the time. */
-async function open({ isolation = 'inline', ...options }) {
+async function open({
+  isolation = 'inline',
+  ...options
+}: Options & Pick<NodeOptions<KeyValueMachine>, 'id' | 'members'>) {
   const storage =
     isolation === 'thread'
       ? { dataDir: newDirectory(), log }
@@ -69,7 +79,7 @@ async function open({ isolation = 'inline', ...options }) {
 }
 
 /** Starts a group of one member, and returns the node and its address. */
-async function startGroup({ id = 1, ...options } = {}) {
+async function startGroup({ id = 1, ...options }: Options = {}) {
   const address = await freeAddress();
   const node = await open({ id, members: { [id]: address }, ...options });
   await node.createGroup();
@@ -81,7 +91,7 @@ async function relayAsOtherAccount(target: string) {
   const code = `
     process.setuid(65534);
     const server = net.createServer((caller) => {
-      const callee = net.connect(${parseAddress(target).port}, '127.0.0.1');
+      const callee = net.connect(${parseHostPort(target).port}, '127.0.0.1');
       stream.pipeline(caller, callee, caller, () => {});
     });
     server.listen(0, '127.0.0.1', () => console.log(server.address().port));
@@ -116,15 +126,22 @@ async function askOverHttp(address: string, path = '/status', headers = {}) {
 }
 
 async function openAdminPort(address: string, settings = {}) {
-  const security = new ServerSecurity({ allowPlaintext: false, ...settings }, logger);
+  const security = new ServerSecurity(
+    { group: 'default', allowPlaintext: false, ...settings },
+    logger,
+  );
   const server = closeLater(new AdminServer(security, logger));
   server.handler = (_, response) => response.end();
-  return server.listen(parseAddress(address));
+  return server.listen(parseHostPort(address));
 }
 
 async function openDashboard(address: string) {
-  const flags = { address: [parseAddress((await startGroup()).address)], group: 'default' };
-  return closeLater(await serveDashboard({ ...flags, listen: parseAddress(address) }));
+  const flags = {
+    address: [parseHostPort((await startGroup()).address)],
+    group: 'default',
+    json: false,
+  };
+  return closeLater(await serveDashboard({ ...flags, listen: parseHostPort(address) }));
 }
 
 const openHost = async (address: string, options = {}) =>
@@ -147,15 +164,13 @@ const owners = {
   },
   member: () => startOwner({ id: 2 }),
   group: () => startOwner({ group: 'other' }),
-  ...(canSwitchAccounts && {
-    async account() {
-      const owner = await startOwner({ allowPlaintext: true });
-      return { ...owner, address: await relayAsOtherAccount(owner.address) };
-    },
-  }),
+  async account() {
+    const owner = await startOwner({ allowPlaintext: true });
+    return { ...owner, address: await relayAsOtherAccount(owner.address) };
+  },
 };
 
-async function startOwner(options) {
+async function startOwner(options: Options) {
   const { address, node } = await startGroup(options);
   const idsOf = () => node.status().members.map(({ id }) => id);
   const before = idsOf().join();
@@ -165,8 +180,12 @@ async function startOwner(options) {
   return { address, answers };
 }
 
-describe.each(Object.keys(owners))('the port of another %s', (kind) => {
-  const ports = {
+describe.each(keysOf(owners))('the port of another %s', (kind) => {
+  beforeEach(({ skip }) => {
+    if (kind === 'account' && !canSwitchAccounts) skip('needs root on Linux');
+  });
+
+  const ports: Record<string, (address: string) => Promise<unknown>> = {
     node: (address) => open({ id: 1, members: { 1: address } }),
     clients: async (client) =>
       open({ id: 1, members: { 1: { tcp: await freeAddress(), client } } }),
@@ -175,8 +194,16 @@ describe.each(Object.keys(owners))('the port of another %s', (kind) => {
     dashboard: openDashboard,
     async redis(address) {
       const { machine: state, replica } = closeLater(await ServerUnderTest.start());
-      const options = { listen: parseAddress(address), machine: state, replica, logger };
-      return closeLater(await RespServer.listen({ ...options, limits: defaultClientLimits }));
+      const snapshots = new SnapshotTracker(logger);
+      const options = {
+        listen: parseHostPort(address),
+        machine: state,
+        replica,
+        snapshots,
+        logger,
+      };
+      const server = await RespServer.listen({ ...options, limits: defaultClientLimits });
+      onTestFinished(() => server.close(0));
     },
   };
 
@@ -221,13 +248,14 @@ describe('another account', () => {
   });
 
   const clientPorts = {
-    node: async (options) => (await startGroup({ ...options, isolation: 'thread' })).address,
-    async 'separate client port'(options) {
+    node: async (options: Options) =>
+      (await startGroup({ ...options, isolation: 'thread' })).address,
+    async 'separate client port'(options: Options) {
       const [tcp, client] = [await freeAddress(), await freeAddress()];
       await (await open({ id: 1, members: { 1: { tcp, client } }, ...options })).createGroup();
       return client;
     },
-    async host(options) {
+    async host(options: Options) {
       const address = await freeAddress();
       const host = await openHost(address, options);
       await (await host.startNode({ group: 'default', machine: machine() })).createGroup();
@@ -235,8 +263,8 @@ describe('another account', () => {
     },
   };
 
-  test.each(Object.keys(clientPorts))('is a client of a %s only as advised', async (name) => {
-    const ask = async (options, login?) =>
+  test.each(keysOf(clientPorts))('is a client of a %s only as advised', async (name) => {
+    const ask = async (options: object, login?: object) =>
       askAsClient(await relayAsOtherAccount(await clientPorts[name](options)), login);
     expect(await ask({})).toMatch(
       /^RSL_CLIENT_REFUSED.*own account.*users, tls or allowPlaintext/s,
@@ -250,7 +278,7 @@ describe('another account', () => {
     ['with users', async () => ({ users }), /own account/],
     [
       'while TLS is optional',
-      async () => ({ tls: { ...(await tlsOf(1)), mode: 'dial-tls' } }),
+      async () => ({ tls: { ...(await tlsOf(1)), mode: 'dial-tls' as const } }),
       /own account/,
     ],
     ['with allowPlaintext', async () => ({ allowPlaintext: true }), /^admitted/],
@@ -267,9 +295,10 @@ describe('another account', () => {
   test.each([
     [
       'adminHandler',
-      async (options) => listen(http.createServer(adminHandler((await startGroup(options)).node))),
+      async (options: Options) =>
+        listen(http.createServer(adminHandler((await startGroup(options)).node))),
     ],
-    ['rsl-server', (options) => openAdminPort(anyPort, options)],
+    ['rsl-server', (options: Options) => openAdminPort(anyPort, options)],
   ])('reads only the health checks of %s, unless allowed', async (_, openPort) => {
     const address = await openPort({});
     const relay = await relayAsOtherAccount(address);
@@ -290,7 +319,7 @@ describe('another account', () => {
 
   test('may use the Redis port', async () => {
     const { port } = closeLater(await ServerUnderTest.start());
-    const socket = net.connect(parseAddress(await relayAsOtherAccount(`127.0.0.1:${port}`)));
+    const socket = net.connect(parseHostPort(await relayAsOtherAccount(`127.0.0.1:${port}`)));
     onTestFinished(() => void socket.destroy());
     socket.write('PING\r\n');
     expect(String(await once(socket, 'data'))).toBe('+PONG\r\n');
@@ -303,7 +332,7 @@ test('a certificate that peers would refuse reaches none of the ports', async ()
   const [tls, tcp, client] = [await tlsOf(1), await freeAddress(), await freeAddress()];
   const node = await open({ id: 1, members: { 1: { tcp, client } }, tls });
   await expect(node.reloadTls(serverOnly)).rejects.toThrow('INVALID_PURPOSE');
-  const socket = connectTls({ ...parseAddress(client), ca: tls.ca });
+  const socket = connectTls({ ...parseHostPort(client), ca: tls.ca });
   onTestFinished(() => void socket.destroy());
   await once(socket, 'secureConnect');
   expect(socket.getPeerCertificate().subject.CN).toBe('member 1');

@@ -65,6 +65,7 @@ export class CertificateDirectory {
         uris: alternativeNames(certificate, /^URI:/),
         hosts: alternativeNames(certificate, /^(DNS|IP Address):/),
         isServer: file.startsWith('member-'),
+        isClient: true,
       };
       return { name: file.slice(0, -'.crt'.length), certificate, request };
     });

@@ -36,7 +36,7 @@ function issueWithOpenssl({ ca = '', caKey = 'ed25519', leaf = '' }) {
   return { key: read('key'), cert: read('cert'), ca: read('ca') };
 }
 
-async function expectRefused(changes, cause: RegExp) {
+async function expectRefused(changes: typeof tls, cause: RegExp) {
   const error = { code: 'RSL_INVALID_OPTION', message: expect.stringMatching(cause) };
   await expect(openTestPeer(1, { tls: changes })).rejects.toMatchObject(error);
   const peer = await openTestPeer(1, { tls });
