@@ -1,6 +1,7 @@
 /** The things that an operator does with a path. As a child process, does them as another user. */
 import { nvmLog } from '@rsl/log-nvm';
 import { startHost, startNode } from '@rsl/node';
+import { fileSnapshots } from '@rsl/snapshot';
 import { addOperatorCommands, createBaseProgram } from 'rsl';
 import { formatFailure } from 'rsl/internal';
 import { machine } from './machine.ts';
@@ -13,6 +14,8 @@ export interface Start {
   readonly group?: string;
   readonly moved?: boolean;
   readonly nvm?: string;
+  /** A directory for the snapshots, instead of the one in `dataDir`. */
+  readonly snapshots?: string;
   /** Also creates the group, executes a command, and backs it up to this directory. */
   readonly backupTo?: string;
 }
@@ -29,8 +32,9 @@ async function start(step: Start): Promise<void> {
   const host = kind === 'host' ? await startHost(options) : undefined;
   try {
     const custom = nvm && { log: nvmLog(nvm, { bytes: 4 * 1024 * 1024, moved }), limits };
+    const store = step.snapshots && { snapshots: { store: fileSnapshots(step.snapshots) } };
     const node = await (host?.startNode({ group, machine }) ??
-      startNode({ ...options, group, machine, ...custom }));
+      startNode({ ...options, group, machine, ...custom, ...store }));
     try {
       if (backupTo === undefined) return;
       if (node.status().configuration === 0) await node.createGroup();

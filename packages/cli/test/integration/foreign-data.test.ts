@@ -104,6 +104,18 @@ describe("another program's file", () => {
     await expectRefused(directory, stepOf(join(data, 'ca.key'), data), error);
   });
 
+  test.each(['draft-1', 'condemned', '0000000000000001.snapshot'])(
+    'a node refuses %s in a snapshot directory of its choice',
+    async (name) => {
+      const [directory, data] = prepare();
+      const snapshots = join(directory, 'elsewhere');
+      for (const file of [name, 'notes']) write(snapshots, file);
+      await expectRefused(directory, startOf('node', data, { snapshots }), moveAway);
+      fs.renameSync(join(snapshots, name), join(directory, 'moved'));
+      await expectDone(startOf('node', data, { snapshots }));
+    },
+  );
+
   test("a node leaves the application's own files alone", async () => {
     const [, data] = prepare();
     for (const name of ['app.db', 'uploads/draft-1', 'log/.keep']) write(data, name, 'kept');

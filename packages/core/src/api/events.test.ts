@@ -1,8 +1,9 @@
 /** Tests the order of a replica's events, and what happens to failures that nobody handles. */
 import { errorMonitor, once } from 'node:events';
+import { inspect } from 'node:util';
 import { expect, test, vi } from 'vitest';
-import { RetiredError, RslError } from '../errors/errors.ts';
-import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
+import { RetiredError, RslError, StateMachineFailedError } from '../errors/errors.ts';
+import { logStopReason, ReplicaEmitter, ReplicaEventQueue } from './events.ts';
 import { realTimers } from '../system/real-timers.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -141,4 +142,18 @@ test('removal from the group is not a failure', async () => {
   finishClose();
   await flush();
   expect([history, timers.size]).toEqual([[], 0]);
+});
+
+test.each([
+  () => JSON.parse('SECRET'),
+  () => Promise.reject(Object.assign(new Error('rejected'), { request: 'SECRET' })),
+])('the log omits the command that the exception of a state machine holds', async (execute) => {
+  const cause: unknown = await Promise.resolve()
+    .then(execute)
+    .catch((thrown) => thrown);
+  const logger = { ...silentLogger, error: vi.fn() };
+  logStopReason(logger, new StateMachineFailedError(7, cause));
+  const logged = inspect(logger.error.mock.calls, { depth: null });
+  expect(logged).toContain('failed at slot 7');
+  expect(logged).not.toContain('SECRET');
 });

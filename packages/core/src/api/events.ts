@@ -6,6 +6,7 @@ import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm } from '../ports/alarm.ts';
 import type { ReplicaEvents } from './api.ts';
 import type { ReportEvent } from './report-channel.ts';
+import { errorForLog } from '../errors/error-for-log.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { callListener } from '../system/guarded-logger.ts';
@@ -51,7 +52,8 @@ const isRemoval = (error: RslError): boolean => error.code === 'RSL_RETIRED';
 
 /** Logs the error with which a replica is about to stop. */
 export function logStopReason(logger: Logger, error: RslError): void {
-  const fields = { code: error.code, err: error };
+  const quotesMachine = error.code === 'RSL_STATE_MACHINE_FAILED';
+  const fields = { code: error.code, err: quotesMachine ? errorForLog(error, undefined) : error };
   if (isRemoval(error)) logger.warn(fields, 'replica stopped because it was removed');
   else logger.error(fields, 'replica failed');
 }

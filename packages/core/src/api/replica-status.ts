@@ -21,6 +21,11 @@ export interface PeerStatus {
 /** A member of the configuration, as seen by one replica. */
 export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
+  /**
+   * The addresses in the configuration, if the replica avoids them because of `expectedAddresses`.
+   * `addresses` then has those from `peers`, so that no client follows a clone to its original.
+   */
+  readonly avoidedAddresses?: PeerStatus['addresses'];
   /** The role in the configuration. `GroupHealth` says whether a voter is actually voting. */
   readonly role: 'voter' | 'observer';
   /**

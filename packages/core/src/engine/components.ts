@@ -121,8 +121,8 @@ export function createComponents(options: LocalEngineOptions) {
 /** Creates the components that find the group, and decide whether this replica may vote in it. */
 function createMembership(context: EngineContext, configuredPeers: LocalEngineOptions['peers']) {
   const { group: groupName, identity: self, logger, recovered, timings } = context;
-  const addressChooser = new AddressChooser(configuredPeers, logger);
-  addressChooser.avoidUnlessExpected(recovered.membership, context.expectedAddresses);
+  const addressChooser = new AddressChooser(configuredPeers, logger, context.expectedAddresses);
+  addressChooser.avoidUnlessExpected(recovered.membership);
   const admission = new Admission({
     ...context,
     self,
@@ -141,7 +141,7 @@ function createMembership(context: EngineContext, configuredPeers: LocalEngineOp
     recovered.acceptedMembership,
   );
   const peerNotifier = new PeerNotifier(context, admission);
-  return { admission, peerNotifier, rollbackDetector, groupCreator };
+  return { addressChooser, admission, peerNotifier, rollbackDetector, groupCreator };
 }
 
 /** Creates the components that exchange statuses with the members, and act on them. */

@@ -4,6 +4,7 @@ import type { EngineStatus } from '../boundary.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
 import { type Member, noGroup } from '../paxos/membership.ts';
 import type { ReplicaView } from '../paxos/protocol.ts';
+import type { AddressChooser } from './admission/address-chooser.ts';
 import type { EngineContext } from './engine-context.ts';
 import type { DelayMonitor } from './health/delay-monitor.ts';
 import type { HealthMonitor } from './health/health-monitor.ts';
@@ -16,6 +17,7 @@ import type { StatusResponder } from './members/status-responder.ts';
 import type { SkipAgreement } from './skips/skip-agreement.ts';
 
 interface StatusReporterDeps extends EngineContext {
+  readonly addressChooser: AddressChooser;
   readonly poller: StatusPoller;
   readonly responder: StatusResponder;
   readonly compatibility: Compatibility;
@@ -88,6 +90,9 @@ export class StatusReporter {
     const details = { store, role, applicationVersion, memoryBytesMax, release, election };
     const needsRenewal = peers.needsRenewal(id);
     const status = Object.assign(peers.statusOf(member), details, { needsRenewal });
+    const { addressChooser } = this.#deps;
+    if (addressChooser.isAvoided(member))
+      Object.assign(status, addressChooser.choose(member), { avoidedAddresses: member.addresses });
     // Only a leader reports the progress of members.
     if (view?.role !== 'phase2' || lifecycle.isStopped) return status;
     const { executedThrough } = application.progress;

@@ -76,10 +76,11 @@ function copyError(error: unknown, texts: readonly string[], causesLeft: number)
 const omitKeys = (path: string, root: string): string => (path === root ? root : `${root}…`);
 
 function redact(text: string, texts: readonly string[]): string {
-  // `JSON.parse` quotes a few characters from the middle of its input.
+  // `JSON.parse` quotes a few characters from the middle of its input, and `RegExp` all of it.
   let message = text
     .slice(0, messageLengthMax)
-    .replace(/"([^]*)"(?=(\.{3})? is not valid JSON)/, '…');
+    .replace(/"([^]*)"(?=(\.{3})? is not valid JSON)/, '…')
+    .replace(/(?<=Invalid regular expression: \/)[^]*(?=\/\w*: )/, '…');
   for (const secret of texts) {
     const start = secret.slice(0, matchedLengthMax);
     for (let at = message.indexOf(start); at >= 0; at = message.indexOf(start, at + 1)) {

@@ -1,6 +1,6 @@
 /** Lets a release take over a state, within the transaction of a switch. */
 import type { SlotContext } from '@rsl/core';
-import { messageOf } from '@rsl/core/protocol';
+import { errorForLog, messageOf } from '@rsl/core/protocol';
 import { createHookContext } from '../execution/context.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
 import { enterHandler } from '../guards/determinism.ts';
@@ -95,7 +95,8 @@ export function describeFailure(prefix: string, exception: unknown): string {
   const frames = (stackOf(exception).match(/^ +at .*/gm) ?? []).map((frame) => frame.trim());
   // The innermost frame may be in a package, as after a failed SQL statement.
   const place = frames.find(isApplicationFrame) ?? frames[0];
-  return `${prefix}: ${messageOf(exception).slice(0, 500)}${place ? ` (${place})` : ''}`;
+  const message = messageOf(errorForLog(exception, undefined));
+  return `${prefix}: ${message.slice(0, 500)}${place ? ` (${place})` : ''}`;
 }
 
 const isApplicationFrame = (frame: string): boolean =>

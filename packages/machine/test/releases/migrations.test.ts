@@ -208,7 +208,9 @@ describe('a switch that fails', () => {
     ['failed: in a package (at toCents (/app/shop.js:7:3))', throwing(packageError)],
     ['migration 4 failed: a value that cannot be printed', throwing(revoked.proxy)],
     ['state.bad is a function', failing((state) => (state['bad'] = Date))],
-    ['state.bad.f is a function', failing((state) => void (state['bad'] = { f() {} }))],
+    // The reason is logged, and keys and values may be the arguments of earlier calls.
+    ['state.bad… is a function', failing((state) => void (state['bad'] = { f() {} }))],
+    ['expression: /…/: Unterminated group', failing(() => RegExp('(ann'.trim()))],
     ['returned a promise', failing(() => Promise.reject(new Error('late')))],
     ['migrate.4: returned a new state', failing((state) => ({ ...state, backup: {} }))],
     ['migrate.4: returned a new state', failing(({ log }) => ({ renamed: log }))],

@@ -10,7 +10,14 @@ import type { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import type { ConfigChange } from '@rsl/config-change';
-import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
+import {
+  type Addresses,
+  type Logger,
+  type MemberStatus,
+  type PeerAddress,
+  type Replica,
+  RslError,
+} from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson, realTimers } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { replaceFile } from '@rsl/platform';
@@ -148,6 +155,7 @@ export class OwnAddressUpdater {
 
   async #run(): Promise<void> {
     const [isNewMember] = await Promise.all([this.#waitForMembership(), this.#loadHistory()]);
+    await this.#waitForAvoidedMembers();
     const history = isNewMember
       ? { ...(this.#history ?? { ...this.#own, former: [] }), isPending: false }
       : this.#history;
@@ -158,11 +166,6 @@ export class OwnAddressUpdater {
       const chosen = chooseOwnAddresses(this.#own, stored, history, this.#otherAddresses);
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
-    // A clone that has never met a group must find its options new at its next start too.
-    const expected = expectedAddressesOf(this.#options, this.#replica.id, this.#history);
-    const addresses = this.#replica.status().members.flatMap((one) => Object.values(one.addresses));
-    if (expected.length > 0 && !expected.some((one) => addresses.includes(one)))
-      await this.#catchUp();
     const former = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
     await this.#writeHistory({ ...this.#own, former: [...former].slice(-formerAddressesMax) });
     // Before warning of a mismatch, catch up on changes that were made while this node was down.
@@ -194,6 +197,16 @@ export class OwnAddressUpdater {
     return member.store === replica.status().store;
   }
 
+  /**
+   * Waits for all members whose stored addresses are avoided. This may be a clone, which must find
+   * at its next start too that its list shares no address with the group.
+   */
+  async #waitForAvoidedMembers(): Promise<void> {
+    const isAbsent = ({ avoidedAddresses, connected, needsRenewal }: MemberStatus): boolean =>
+      avoidedAddresses !== undefined && !connected && !needsRenewal;
+    while (this.#replica.status().members.some(isAbsent)) await this.#sleep(retryDelayMsMin);
+  }
+
   /** Waits until this node knows the latest configuration. Rejects if the replica stops. */
   async #catchUp(): Promise<void> {
     for (;;) {
@@ -207,7 +220,8 @@ export class OwnAddressUpdater {
   }
 
   get #member() {
-    return this.#replica.status().members.find(({ id }) => id === this.#replica.id);
+    const member = this.#replica.status().members.find(({ id }) => id === this.#replica.id);
+    return member && { ...member, addresses: member.avoidedAddresses ?? member.addresses };
   }
 
   get #otherAddresses(): readonly Addresses[] {
@@ -318,19 +332,12 @@ export class OwnAddressUpdater {
  * the same address before, because the list may then be outdated by calls of `members.move`.
  */
 export function readExpectedAddresses(
-  options: Omit<OwnAddressOptions, 'logger'>,
+  { dataDir, listen, members }: Omit<OwnAddressOptions, 'logger'>,
   id: number,
 ): readonly string[] {
-  const file = options.dataDir && addressFileOf(options.dataDir);
+  const file = dataDir && addressFileOf(dataDir);
   const text = file && withStorageErrors(`read ${file}`, () => readIfExists(file));
-  return expectedAddressesOf(options, id, file && text ? parseHistory(text, file) : undefined);
-}
-
-function expectedAddressesOf(
-  { listen, members }: Pick<OwnAddressOptions, 'listen' | 'members'>,
-  id: number,
-  history: AddressHistory | undefined,
-): readonly string[] {
+  const history = file && text ? parseHistory(text, file) : undefined;
   const listed = members.find((member) => member.id === id)?.addresses;
   const hasRunThere =
     history?.former.includes(peerAddressOf(listed ?? {})) === true &&

@@ -46,6 +46,17 @@ export function checkNoForeignFiles(dataDir: string, used: readonly Subdirectory
   for (const name of used) checkSubdirectory(dataDir, name);
 }
 
+/** Both checks, for a snapshot directory that the user has chosen. It may hold other files too. */
+export function checkSnapshotDirectory(directory: string, dataDir: string): void {
+  const { name: ownName, start } = subdirectories.snapshots;
+  checkFilesAccess(directory, (name) => ownName.test(name) || /^lock\.\d+$/.test(name));
+  if (readLocation(dataDir) !== undefined) return;
+  const usedName = /^(\d{16}\.snapshot|draft-\d+|condemned)$/;
+  const files = listEntries(directory).filter((name) => usedName.test(name));
+  const foreign = files.find((name) => isForeignFile(join(directory, name), start));
+  if (foreign !== undefined) throw foreignFileError(join(directory, foreign));
+}
+
 /** Throws like the two checks of a node, and also if `dataDir` belongs to a single node. */
 export function checkHostDirectory(dataDir: string): void {
   const groups = join(dataDir, 'groups');

@@ -1,5 +1,5 @@
 /** Selects a node's log and snapshot store: by default, files under `dataDir`. */
-import { join, resolve } from 'node:path';
+import { join, resolve, isAbsolute } from 'node:path';
 import { describeValue, hasMethod, isRecord, withOptionPrefix } from '@rsl/client/internal';
 import { type Factory, InvalidOptionError } from '@rsl/core';
 import type { LogStore, SnapshotStore } from '@rsl/core/protocol';
@@ -8,7 +8,12 @@ import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } f
 import { checkSnapshotFormats } from '@rsl/snapshot/inspect';
 import type { NodeOptions, NodeSnapshotOptions } from '../api.ts';
 import { checkAddressFormat } from '../membership/own-address.ts';
-import { checkNodeAccess, checkNoForeignFiles, type Subdirectory } from './check-directory.ts';
+import {
+  checkNodeAccess,
+  checkNoForeignFiles,
+  checkSnapshotDirectory,
+  type Subdirectory,
+} from './check-directory.ts';
 import { checkNotOlderData } from './check-older-data.ts';
 
 export interface Storage {
@@ -37,6 +42,9 @@ export async function checkDataDirectory(options: NodeOptions, dataDir: string):
   if (isDefined) used.push('releases');
   checkNodeAccess(dataDir, used);
   checkNoForeignFiles(dataDir, used);
+  const chosen = given as Partial<Snapshots & NodeSnapshotOptions> | undefined;
+  const location = chosen?.location ?? (chosen?.store as Partial<Factory<unknown>>)?.location;
+  if (location !== undefined && isAbsolute(location)) checkSnapshotDirectory(location, dataDir);
   checkAddressFormat(dataDir);
   await checkSnapshotFormats(directoryOf({ dataDir }, 'snapshots'));
   if (isDefined) await checkNotOlderData(dataDir);

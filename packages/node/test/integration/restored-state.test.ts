@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
-import { restoreBackup } from '@rsl/node';
+import { createSnapshot, restoreBackup } from '@rsl/node';
 import { expect, test } from 'vitest';
 
 const source = (fields: string, module = 'module: import.meta.url,'): string => `
@@ -39,6 +39,17 @@ test.each([
     expect(await node.queries.read()).toEqual({ admins: [] });
     await node.close();
   }
+});
+
+test('`createSnapshot` refuses to delete a field that would come back', async () => {
+  const app = new TestApp();
+  const { machine } = await app.deploy(source('admins: []'));
+  const create = (edit: (state: object) => unknown) =>
+    createSnapshot({ dataDir: app.dataDir, machine, edit });
+  const deletion = create((state) => Reflect.deleteProperty(state, 'setupCode'));
+  await expect(deletion).rejects.toThrow(/setupCode.*set it to undefined/);
+  await create((state) => Reflect.set(state, 'setupCode', undefined));
+  expect(await (await app.startMachine(machine)).queries.read()).toEqual({ admins: [] });
 });
 
 test('a restore for new code adds the new fields', async () => {

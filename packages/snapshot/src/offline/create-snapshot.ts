@@ -77,7 +77,8 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
  * have the same snapshot can then create a group, which starts with that state. Create the
  * snapshot once, and copy it to each of the other members with `restoreBackup`.
  *
- * `edit` receives the machine's initial state, as a new group would have it.
+ * `edit` receives the machine's initial state, as a new group would have it. It must not delete a
+ * top-level field.
  *
  * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, with RSL_WRONG_STATE if the
  * machine already has a state on disk, or with RSL_UNSUPPORTED_VALUE if the state cannot be saved.
@@ -120,12 +121,24 @@ async function writeNewContent<S>(
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', () => (options as { readonly data: StateBytes }).data);
     startOwnRelease(instance, { slot, timeMs, version });
+    const hasFields = editOptions.store === undefined && !Array.isArray(instance.state);
+    const initialFields = hasFields ? Object.keys(instance.state as object) : [];
     await instance.editOffline(editOptions.edit);
+    const deleted = initialFields.find((field) => !Object.hasOwn(instance.state as object, field));
+    if (deleted !== undefined) throw deletedFieldError(deleted);
     yield* chunksOf('machine', () => instance.save(version));
   }
   const state = { from: undefined, slot: emptyStateSlot, isInitial: true, image, body };
   return writeInitialState(options, state);
 }
+
+/** A new group cannot tell such a field from one that newer code has added to `state()`. */
+const deletedFieldError = (field: string): Error =>
+  new InvalidOptionError(
+    'edit',
+    `deleted the field ${field}, which the new group would get again from state(); ` +
+      'set it to undefined or null instead',
+  );
 
 /**
  * Like `restoreBackup`, but applies `transform` or `edit` to the state before writing it. The

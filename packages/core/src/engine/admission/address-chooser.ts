@@ -28,17 +28,20 @@ interface Choice {
 export class AddressChooser {
   readonly #listed: ReadonlyMap<ReplicaId, Addresses>;
   readonly #logger: Logger;
+  readonly #expected: readonly string[];
   #choices = new Map<ReplicaId, Choice>();
   /** The members whose stored addresses must not be dialed. */
   #avoided: readonly Member[] = [];
 
-  constructor(listed: readonly PeerAddress[], logger: Logger) {
+  constructor(listed: readonly PeerAddress[], logger: Logger, expected: readonly string[] = []) {
     this.#listed = new Map(listed.map(({ addresses, id }) => [id, addresses]));
     this.#logger = logger;
+    this.#expected = expected;
   }
 
   /** Avoids the addresses of `stored` for the rest of this run, unless one of them is expected. */
-  avoidUnlessExpected(stored: Membership | undefined, expected: readonly string[] = []): void {
+  avoidUnlessExpected(stored: Membership | undefined): void {
+    const expected = this.#expected;
     if (stored === undefined || expected.length === 0) return;
     const addresses = [...new Set(stored.members.flatMap((one) => Object.values(one.addresses)))];
     if (addresses.some((address) => address !== undefined && expected.includes(address))) return;
@@ -51,7 +54,9 @@ export class AddressChooser {
     );
   }
 
-  #isAvoided({ addresses, id }: PeerAddress): boolean {
+  /** True if `addresses` are stored ones that this replica must neither dial nor hand out. */
+  isAvoided({ addresses, id }: PeerAddress): boolean {
+    if (this.#avoided.length === 0) return false;
     const isSame = (other: Addresses): boolean =>
       Object.keys(addresses).some((name) => name !== 'client' && addresses[name] === other[name]);
     return this.#avoided.some((member) => member.id === id && isSame(member.addresses));
@@ -59,7 +64,7 @@ export class AddressChooser {
 
   /** Returns `peer` with the addresses to dial now. */
   choose(peer: PeerAddress): PeerAddress {
-    if (this.#isAvoided(peer)) return { id: peer.id, addresses: this.#listed.get(peer.id) ?? {} };
+    if (this.isAvoided(peer)) return { id: peer.id, addresses: this.#listed.get(peer.id) ?? {} };
     const choice = this.#choices.get(peer.id);
     if (choice?.usesListed !== true || choice.storedKey !== JSON.stringify(peer.addresses))
       return peer;
@@ -79,7 +84,7 @@ export class AddressChooser {
     const choices = new Map<ReplicaId, Choice>();
     let hasSwitched = false;
     for (const member of members) {
-      const choice = this.#isAvoided(member) ? undefined : this.#choiceFor(member);
+      const choice = this.isAvoided(member) ? undefined : this.#choiceFor(member);
       if (choice === undefined) continue;
       choices.set(member.id, choice);
       if (isConnected(member)) {

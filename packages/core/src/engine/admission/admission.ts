@@ -79,7 +79,11 @@ export class Admission {
   // ---- class changes, which reach the transport and `PeerTable.authorized` only in `flush`
 
   setMembership(membership: Membership): void {
+    const isFirst = this.#tracker.membership.number === 0;
     this.#tracker.setMembership(membership);
+    // A member without data may get its first configuration from a clone.
+    if (isFirst && this.#tracker.needsRenewal(this.#deps.self))
+      this.#deps.addressChooser.avoidUnlessExpected(membership);
     this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots();
     this.#claim = this.#refusedGroup = undefined;
     this.#reclassify();

@@ -36,6 +36,7 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
 };
 
 const renewalText = 'runs with another log, and does not vote until it is renewed';
+const unjoinedText = 'runs with another log, and has not joined the group; see its alarms';
 
 interface HealthMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
@@ -284,7 +285,7 @@ export class HealthMonitor implements Component {
 
   /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */
   #judge(sinceMs: number | undefined): GroupHealth {
-    const { lifecycle, peers, responder, self, tracker } = this.#deps;
+    const { lifecycle, peers, poller, responder, self, tracker } = this.#deps;
     const { members, number } = tracker.membership;
     if (lifecycle.isStopped) return stoppedHealth(self, lifecycle.failure);
     if (members.length === 0)
@@ -293,7 +294,10 @@ export class HealthMonitor implements Component {
       const { connected, lastError } = peers.statusOf(member);
       const found = this.#factsOf(member, sinceMs);
       const { configuration = number } = this.#reportOf(member.id, sinceMs)?.evidence ?? {};
-      if (peers.needsRenewal(member.id)) return { ...found, obstacle: renewalText };
+      if (peers.needsRenewal(member.id)) {
+        const hasJoined = member.id === self || poller.hasStatusOf(member.id);
+        return { ...found, obstacle: hasJoined ? renewalText : unjoinedText };
+      }
       if (!connected)
         return { ...found, obstacle: `is unreachable${lastError ? `: ${lastError}` : ''}` };
       if (configuration === number) return found;

@@ -49,12 +49,50 @@ test.each([
       await expect(order).rejects.toThrow();
       const status = await group.on(1, (node) => node.status());
       expect(status.members[2]).toMatchObject({ connected: false });
+      // Clients and `rsl` dial the addresses in a node's status.
+      const seen = await group.on(6, (node) => node.status().members);
+      const reported = seen.flatMap(({ addresses }) => Object.values(addresses));
+      expect(reported.filter((address) => !Object.values(members).includes(address))).toEqual([]);
       group.kill(6);
     }
     await group.start(3);
     await group.expectMembers(three);
   }),
 );
+
+test('clones of a majority stay away from the remaining real member after a restart', () =>
+  withGroup(async (group) => {
+    for (const id of [1, 2]) copyDisk(group, id, 'revert');
+    const { configuration } = await group.on(3, (node) => node.status());
+    for (const _attempt of [1, 2]) {
+      for (const id of [1, 2]) await group.start(id + 3, [], { id, members: elsewhere });
+      await group.pass(8_000);
+      expect((await group.on(4, (node) => node.status())).leader).toBeDefined();
+      const real = await group.on(3, (node) => node.status());
+      expect(real.configuration).toBe(configuration);
+      expect(real.members.map(({ connected }) => connected)).toEqual([false, false, true]);
+      group.kill(4, 5);
+    }
+  }));
+
+test('an empty member that joins clones stays away from the real members', () =>
+  withGroup(async (group) => {
+    for (const id of [1, 2]) copyDisk(group, id, 'revert');
+    group.kill(3);
+    for (const id of [1, 2]) await group.start(id);
+    await group.start(6, [], { id: 3, members: elsewhere });
+    await group.start(4, [], { id: 1, members: elsewhere });
+    for (let seconds = 0; seconds < 6; seconds += 1) {
+      await group.pass(1_000);
+      const { members } = await group.on(2, (node) => node.status());
+      expect(members[2]).toMatchObject({ connected: false, needsRenewal: false });
+    }
+    await group.start(5, [], { id: 2, members: elsewhere });
+    await group.pass(10_000);
+    const { members } = await group.on(6, (node) => node.status());
+    expect(members.map(({ addresses }) => addresses.tcp)).toEqual(Object.values(elsewhere));
+    expect((await group.on(2, (node) => node.status())).configuration).toBe(1);
+  }));
 
 test('a whole group moves to new hosts', () =>
   withGroup(async (group) => {
@@ -92,6 +130,8 @@ test('a member with a restored backup says so, and rejoins with an empty directo
     await group.pass(3_000);
     const { alarms } = await group.on(3, (node) => node.status());
     expect(alarms.map(({ message }) => message).join()).toMatch(/restored backup.*empty data dir/);
+    const { health } = await group.on(1, (node) => node.status());
+    expect(health.message).toContain('has not joined the group');
     const renewal = group.on(1, (node) => node.members.renew(3, { timeoutMs: 2_000 }));
     await expect(renewal).rejects.toThrow('3 has not joined the group');
     group.wipe(3);
