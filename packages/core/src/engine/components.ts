@@ -209,7 +209,11 @@ function protocolServicesOf(
     pollUnconfirmed: (nextVoters) => parts.changeGate.poll(nextVoters),
     links: () => links,
     gate: releases,
-    firstUsableSnapshotSlot: () => repair.firstUsableSnapshotSlot(releases.firstUsableSnapshotSlot),
+    // Until a difference has its verdict, this state may be the only one with acknowledged results.
+    firstUsableSnapshotSlot: () =>
+      parts.divergence.hasUnresolvedDifference
+        ? undefined
+        : repair.firstUsableSnapshotSlot(releases.firstUsableSnapshotSlot),
     arePeersInDoubt: () => repair.arePeersInDoubt,
     logUsage: () => logSpace.usage,
     pollLogLostThrough: () => parts.log.pollLostThrough?.() ?? 0,

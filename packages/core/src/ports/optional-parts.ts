@@ -68,7 +68,8 @@ export interface WrapperContext {
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
    * Returns the first slot whose snapshot has the group's current release. Returns undefined
-   * while this replica lacks that release, because it could then use no snapshot from a peer.
+   * while this replica lacks that release, because it could then use no snapshot from a peer, and
+   * while it differs from a member and no quorum has decided which of them is right.
    * During a `Repair`, the snapshot must also cover the slots that may differ.
    */
   readonly firstUsableSnapshotSlot?: () => Slot | undefined;

@@ -19,9 +19,7 @@ export function hasIrreconcilableRecords(voters: readonly RuntimeMember[]): bool
   return slots.some((slot) => {
     const dialectsOf = (members: readonly RuntimeMember[]): number[] =>
       members.flatMap(({ recorded }) => recorded.dialects.get(slot) ?? []);
-    // A member on probation has recorded nothing yet, but will do so in its present dialect.
-    const awaited = withState.filter((voter) => voter.recorded.through < slot && voter.isExecuting);
-    const usable = [...dialectsOf(withState), ...awaited.map(({ runtime }) => runtime.dialect)];
+    const usable = dialectsOf(withState);
     const hasQuorum = (dialect: number): boolean =>
       2 * usable.filter((other) => other === dialect).length > voters.length;
     return new Set(dialectsOf(listed)).size > 1 && !usable.some(hasQuorum);

@@ -58,14 +58,10 @@ export class RuntimeMember {
     );
   }
 
-  /** False while the member is down, or waits for a snapshot to start from. */
-  get isExecuting(): boolean {
-    return (this.running?.enter(() => this.node?.status())?.executedThrough ?? 0) > 0;
-  }
-
   /** True while the member has no state, and its truncated log cannot rebuild one. */
   get hasLostState(): boolean {
-    return this.#hasStartedWithoutState && this.node !== undefined && !this.isExecuting;
+    const status = this.running?.enter(() => this.node?.status());
+    return this.#hasStartedWithoutState && status?.executedThrough === 0;
   }
 
   start(runtime: Runtime = this.runtime): void {

@@ -10,6 +10,8 @@ import type { RuntimeMember } from './runtime-member.ts';
 const pollMs = 100;
 /** How long a difference must stay, with all members running, before the operator acts on it. */
 const stallMsMax = 2_000;
+/** A probation can last for five seconds, after which its member may still complete a quorum. */
+const lastResortAfterMs = 8_000;
 
 export class RuntimeOperator {
   readonly #group: RuntimeGroup;
@@ -81,10 +83,11 @@ export class RuntimeOperator {
         const text = ['the group did not recover', ...timeline.describeNodes(), ...lines];
         throw new CheckFailedError('liveness', text.join('\n  '));
       }
-      if (world.nowMs - actedAtMs >= stallMsMax) {
-        if (hasGoneBack && hasIrreconcilableRecords(group.voters)) return checkBackups(group);
-        if (await this.#tryGoBack(errors)) [actedAtMs, hasGoneBack] = [world.nowMs, true];
-      }
+      const stallMs = world.nowMs - actedAtMs;
+      if (hasGoneBack && hasIrreconcilableRecords(group.voters)) {
+        if (stallMs >= lastResortAfterMs) return checkBackups(group);
+      } else if (stallMs >= stallMsMax && (await this.#tryGoBack(errors)))
+        [actedAtMs, hasGoneBack] = [world.nowMs, true];
       await timeline.advance(2 * pollMs);
     }
   }
