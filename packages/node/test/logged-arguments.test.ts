@@ -47,7 +47,9 @@ const quotingSchema = {
   '~standard': {
     version: 1,
     vendor: 'test',
-    validate: (value: unknown) => ({ issues: [{ message: `got ${value}`, path: [`${value}`] }] }),
+    validate: (value: unknown) => ({
+      issues: [{ message: `got ${String(value)}`, path: [String(value)] }],
+    }),
   },
 } as const;
 

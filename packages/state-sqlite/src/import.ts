@@ -44,8 +44,8 @@ function checkDatabase(db: Database.Database, schema: readonly SchemaEntry[]): v
     .prepare(`SELECT name FROM sqlite_schema WHERE NOT ${isApplicationEntry}
       AND tbl_name NOT IN ('_rsl_position', '_rsl_work')`)
     .pluck()
-    .get();
-  if (reserved !== undefined) throw unsupportedError(`the name ${String(reserved)}`, 'rename it');
+    .get() as string | undefined;
+  if (reserved !== undefined) throw unsupportedError(`the name ${reserved}`, 'rename it');
   const fullTextTables = schema
     .filter(({ sql, tree }) => tree === null && moduleOf(tokenize(sql ?? '')) === 'fts5')
     .map(({ name }) => name);

@@ -59,6 +59,10 @@ describe('files in memory', () => {
     await expect(startHost(options)).rejects.toMatchObject(refusalOf(path));
     expect(fs.readdirSync(memory)).toEqual([]);
     const host = await startHost({ ...options, allowMemoryStorage: true });
-    await host.startNode({ group: 'a', machine }).finally(() => host.close());
+    try {
+      await host.startNode({ group: 'a', machine });
+    } finally {
+      await host.close();
+    }
   });
 });
