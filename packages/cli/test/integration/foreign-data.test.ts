@@ -18,6 +18,10 @@ const backup = join(originals, 'node-backup');
 const machineFile = fileURLToPath(new URL('../foreign/machine.ts', import.meta.url));
 let address = '';
 
+/** Each row starts nodes, so the long tables run in full only with RSL_LONG=1. */
+const sample = <Row>(rows: Row[]): Row[] =>
+  rows.filter((_, index) => process.env['RSL_LONG'] === '1' || index % 3 === 0);
+
 const startOf = (kind: Start['kind'], dataDir: string, rest: Partial<Start> = {}): Start => ({
   kind,
   dataDir,
@@ -63,28 +67,30 @@ const steps = {
 describe("another program's file", () => {
   const moveAway = /was not written by RSL.*use a new directory, or move that file away/;
   const notEmpty = /is not empty; (use|specify) an empty directory/;
-  test.each<[keyof typeof steps, string, RegExp]>([
-    ['node', 'log/postgresql.log', moveAway],
-    ['node', 'log/0000000001.log', moveAway],
-    ['node', 'log/identity', moveAway],
-    ['node', 'log/draft-1', moveAway],
-    ['node', 'log/spare-1', moveAway],
-    ['node', 'log/end.0', moveAway],
-    ['node', 'snapshots/draft-1', moveAway],
-    ['node', 'snapshots/0000000000000001.snapshot', moveAway],
-    ['node', 'releases/0123456789abcdef.json', moveAway],
-    ['node', 'address.json', moveAway],
-    ['host', 'log/0000000001.log', moveAway],
-    ['host', 'groups/admins/users', moveAway],
-    ['host', 'groups/admins.deleting/users', moveAway],
-    ['host', 'groups/admins.restoring/users', moveAway],
-    ['restore', 'notes', notEmpty],
-    ['restore', 'snapshots/draft-1', notEmpty],
-    ['restore on a host', 'groups/new.restoring/users', moveAway],
-    ['replay --to', 'draft-1', notEmpty],
-    ['recover --to', 'snapshots/draft-1', notEmpty],
-    ['certs init', 'ca.key', /exists; use another --dir/],
-  ])('%s refuses %s', async (name, file, error) => {
+  test.each(
+    sample<[keyof typeof steps, string, RegExp]>([
+      ['node', 'log/postgresql.log', moveAway],
+      ['node', 'log/0000000001.log', moveAway],
+      ['node', 'log/identity', moveAway],
+      ['node', 'log/draft-1', moveAway],
+      ['node', 'log/spare-1', moveAway],
+      ['node', 'log/end.0', moveAway],
+      ['node', 'snapshots/draft-1', moveAway],
+      ['node', 'snapshots/0000000000000001.snapshot', moveAway],
+      ['node', 'releases/0123456789abcdef.json', moveAway],
+      ['node', 'address.json', moveAway],
+      ['host', 'log/0000000001.log', moveAway],
+      ['host', 'groups/admins/users', moveAway],
+      ['host', 'groups/admins.deleting/users', moveAway],
+      ['host', 'groups/admins.restoring/users', moveAway],
+      ['restore', 'notes', notEmpty],
+      ['restore', 'snapshots/draft-1', notEmpty],
+      ['restore on a host', 'groups/new.restoring/users', moveAway],
+      ['replay --to', 'draft-1', notEmpty],
+      ['recover --to', 'snapshots/draft-1', notEmpty],
+      ['certs init', 'ca.key', /exists; use another --dir/],
+    ]),
+  )('%s refuses %s', async (name, file, error) => {
     const [directory, data] = prepare();
     write(data, file);
     await expectRefused(directory, steps[name](data), error);
@@ -204,45 +210,53 @@ test('a log from before the first released version keeps its draft', async () =>
 describe('what root has left', () => {
   beforeEach(({ skip }) => skip(process.getuid === undefined, 'needs POSIX users'));
 
-  test.each<[Start['kind'], string]>([
-    ['node', '.'],
-    ['node', 'log'],
-    ['node', 'log/0000000001.log'],
-    ['node', 'log/end.1'],
-    ['node', 'snapshots'],
-    ['node', 'address.json'],
-    ['node', 'recent-outcomes'],
-    ['host', '.'],
-    ['host', 'log/0000000001.log'],
-    ['host', 'groups'],
-  ])('a %s refuses %s', async (kind, left) => {
+  test.each(
+    sample<[Start['kind'], string]>([
+      ['node', '.'],
+      ['node', 'log'],
+      ['node', 'log/0000000001.log'],
+      ['node', 'log/end.1'],
+      ['node', 'snapshots'],
+      ['node', 'address.json'],
+      ['node', 'recent-outcomes'],
+      ['host', '.'],
+      ['host', 'log/0000000001.log'],
+      ['host', 'groups'],
+    ]),
+  )('a %s refuses %s', async (kind, left) => {
     const [directory, data] = prepare(kind);
     await expectDone(startOf(kind, data, { moved: true }));
     await workspace.expectRepairedAfterRoot(directory, join('data', left), steps[kind](data));
   });
 
-  test.each<[string, string, (path: string, other: string) => Step]>([
-    ['the source of a restore', 'node-backup', (path, to) => ['restore', path, '--data', to]],
-    ['the source of an export', 'node-backup', (path) => ['export', path]],
-    ['the source of a replay', 'node', (path) => ['replay', ...replayOf(path)]],
-    [
-      'the source of a recovery',
-      'node',
-      (path, to) => ['recover', ...replayOf(path, '--yes', '--to', to)],
-    ],
-    ['the target of a restore', '', (path, from) => ['restore', `${from}-backup`, '--data', path]],
-    [
-      'the target of a replay',
-      '',
-      (path, from) => ['replay', ...replayOf(`${from}-node`, '--to', path)],
-    ],
-    [
-      'the target of a backup',
-      '',
-      (backupTo, from) => startOf('node', `${from}-node`, { backupTo, moved: true }),
-    ],
-    ['the directory of certs', '', steps['certs init']],
-  ])('%s is refused', async (_, original, stepOf) => {
+  test.each(
+    sample<[string, string, (path: string, other: string) => Step]>([
+      ['the source of a restore', 'node-backup', (path, to) => ['restore', path, '--data', to]],
+      ['the source of an export', 'node-backup', (path) => ['export', path]],
+      ['the source of a replay', 'node', (path) => ['replay', ...replayOf(path)]],
+      [
+        'the source of a recovery',
+        'node',
+        (path, to) => ['recover', ...replayOf(path, '--yes', '--to', to)],
+      ],
+      [
+        'the target of a restore',
+        '',
+        (path, from) => ['restore', `${from}-backup`, '--data', path],
+      ],
+      [
+        'the target of a replay',
+        '',
+        (path, from) => ['replay', ...replayOf(`${from}-node`, '--to', path)],
+      ],
+      [
+        'the target of a backup',
+        '',
+        (backupTo, from) => startOf('node', `${from}-node`, { backupTo, moved: true }),
+      ],
+      ['the directory of certs', '', steps['certs init']],
+    ]),
+  )('%s is refused', async (_, original, stepOf) => {
     const [directory, data] = prepare(original || undefined);
     fs.mkdirSync(data, { recursive: true });
     copy(backup, join(directory, 'other-backup'));
