@@ -45,7 +45,7 @@ test('`createSnapshot` refuses to delete a field that would come back', async ()
   const app = new TestApp();
   const { machine } = await app.deploy(source('admins: []'));
   const create = (edit: (state: object) => unknown) =>
-    createSnapshot({ dataDir: app.dataDir, machine, edit });
+    createSnapshot({ dataDir: app.dataDir, machine, edit: (state) => edit(state as object) });
   const deletion = create((state) => Reflect.deleteProperty(state, 'setupCode'));
   await expect(deletion).rejects.toThrow(/setupCode.*set it to undefined/);
   await create((state) => Reflect.set(state, 'setupCode', undefined));
