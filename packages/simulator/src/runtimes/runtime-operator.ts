@@ -10,8 +10,14 @@ import type { RuntimeMember } from './runtime-member.ts';
 const pollMs = 100;
 /** How long a difference must stay, with all members running, before the operator acts on it. */
 const stallMsMax = 2_000;
+const recoveryMsMax = 40_000;
 /** A probation can last for five seconds, after which its member may still complete a quorum. */
 const lastResortAfterMs = 8_000;
+
+const isAdvisedToGoBack = ({ node, running }: RuntimeMember): boolean =>
+  running
+    ?.enter(() => node?.status())
+    ?.alarms.some(({ message }) => message.includes('Start it again with')) === true;
 
 export class RuntimeOperator {
   readonly #group: RuntimeGroup;
@@ -70,7 +76,7 @@ export class RuntimeOperator {
   async recover(): Promise<void> {
     const group = this.#group;
     const { timeline, world } = group;
-    const deadlineMs = world.nowMs + 40_000;
+    let deadlineMs = world.nowMs + recoveryMsMax;
     let actedAtMs = world.nowMs;
     let hasGoneBack = false;
     for (;;) {
@@ -78,7 +84,10 @@ export class RuntimeOperator {
       // A command that was still under way can make a member diverge after its probe.
       const histories = errors.size === 0 ? await this.#readHistories() : undefined;
       if (histories !== undefined) return this.#checkHistories(histories);
-      if (world.nowMs > deadlineMs) {
+      // Calls to a member on probation only time out, so its advice is in an alarm.
+      if (world.nowMs > deadlineMs && (await this.#tryGoBack(errors, isAdvisedToGoBack))) {
+        [actedAtMs, hasGoneBack, deadlineMs] = [world.nowMs, true, world.nowMs + recoveryMsMax];
+      } else if (world.nowMs > deadlineMs) {
         const lines = [...errors].map(([{ id }, error]) => `node ${id}: ${error?.message}`);
         const text = ['the group did not recover', ...timeline.describeNodes(), ...lines];
         throw new CheckFailedError('liveness', text.join('\n  '));
@@ -143,12 +152,17 @@ export class RuntimeOperator {
     return errors;
   }
 
-  /** Takes back the latest change of runtime on a member whose error reports a difference. */
-  async #tryGoBack(errors: ReadonlyMap<RuntimeMember, RslError | undefined>): Promise<boolean> {
+  /** Takes back the latest change of runtime on a member that fails calls and has a difference. */
+  async #tryGoBack(
+    errors: ReadonlyMap<RuntimeMember, RslError | undefined>,
+    hasDifference = (member: RuntimeMember): boolean =>
+      isRslError(errors.get(member), 'RSL_DIVERGED'),
+  ): Promise<boolean> {
     const group = this.#group;
-    const hasDifference = (member: RuntimeMember): boolean =>
-      member.node !== undefined && isRslError(errors.get(member), 'RSL_DIVERGED');
-    const change = this.#takeLastChange(hasDifference);
+    const change = this.#takeLastChange(
+      (member) =>
+        member.node !== undefined && errors.get(member) !== undefined && hasDifference(member),
+    );
     if (change === undefined) return false;
     const { member, previous } = change;
     this.#act('returns after a difference', errors.get(member) as RslError);
