@@ -21,8 +21,8 @@ export interface PrimaryLimits {
   /** Pipeline depth: slots that are proposed and not yet decided. Default: 64, at most 4,096. */
   readonly slotsInFlightMax: number;
   /**
-   * The number of commands pending on this replica. A finished command still counts until all older
-   * commands have finished too. Default: 262,144, at most 2^23.
+   * The number of commands pending on this replica. Callers that hold little of this limit and of
+   * `pendingBytesMax` may exceed them by a quarter. Default: 262,144, at most 2^23.
    */
   readonly pendingCommandsMax: number;
   /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */

@@ -70,7 +70,7 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P9: also requeues commands that were sent in the current ballot',
-    file: 'packages/core/src/proposals/sent-ballots.ts',
+    file: 'packages/core/src/proposals/resender.ts',
     find: 'const older = this.#ranges.filter(isOlder);',
     replace: 'const older = this.#ranges;',
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',

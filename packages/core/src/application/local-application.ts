@@ -279,7 +279,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       // Ignore errors: the call fails only if the replica has stopped.
       sendReport: (...args) => void this.engine.call('setHeapReport', ...args).catch(() => {}),
       setWindow: (bytes) => {
-        this.#proposals.windowBytes = bytes;
+        this.#proposals.window.bytesMax = bytes;
         if (this.#proposals.pending.queuedCount > 0) this.engine.wake();
       },
       onAlarmsChanged: () => {
@@ -625,7 +625,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     let connections: string | undefined;
     const explain = (): string =>
       (connections ??= this.awaitedSlot > 0 ? unconfirmedText : this.engine.describeConnections());
-    this.#proposals.roundTripMs = this.engine.roundTripMs;
+    this.#proposals.window.roundTripMs = this.engine.roundTripMs;
     const refusedCount = this.#proposals.onTick(nowMs);
     if (refusedCount > 0) this.onRefused(refusedCount, lateCallError());
     this.#overload.onTick(nowMs);

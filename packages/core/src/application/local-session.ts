@@ -23,7 +23,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly id: SessionId;
   readonly #session: SessionRef;
   readonly #api: ProposalApi<C, R>;
-  readonly #relay: SessionRelay;
+  readonly #relay: Pick<SessionRelay, 'close' | 'keepAlive'>;
   readonly #clock: Clock;
   readonly #endedController = new AbortController();
   readonly #stopTicks: () => void;
@@ -41,7 +41,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     id: SessionId,
     ttlMs: number,
     api: ProposalApi<C, R>,
-    relay: SessionRelay,
+    relay: Pick<SessionRelay, 'close' | 'keepAlive'>,
     clock: Clock,
   ) {
     this.id = id;

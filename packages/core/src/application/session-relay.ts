@@ -59,6 +59,7 @@ interface RelayHost extends Pick<SessionRelay, 'load' | 'lookUp'> {
 /** One call of `propose`. */
 interface RelayedCall {
   readonly session: SessionRef;
+  readonly client: SessionId;
   readonly firstSequence: number;
   readonly isExclusive: boolean; // True for a single command that executes alone in its slot.
   readonly results: Required<ResultListener>;
@@ -128,6 +129,7 @@ export class LocalSessionRelay implements SessionRelay {
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const call: RelayedCall = {
       session: { slot, offset, acknowledged },
+      client: session,
       firstSequence,
       isExclusive,
       results: guarded,
@@ -244,7 +246,7 @@ export class LocalSessionRelay implements SessionRelay {
   #proposeRange(call: RelayedCall, from: number, range: CommandList, weight?: number): void {
     const count = commandCountOf(range);
     if (count === 0) return;
-    const { firstSequence, options, results, session } = call;
+    const { client, firstSequence, options, results, session } = call;
     const placement = call.isExclusive ? 'exclusive' : undefined;
     const firstSessionSequence = firstSequence + from;
     const recheck = (i: number): Uint8Array => {
@@ -254,7 +256,7 @@ export class LocalSessionRelay implements SessionRelay {
       if (validated instanceof RslError) throw validated;
       return validated;
     };
-    const tag: ProposalTag = { session, firstSessionSequence, placement, weight, recheck };
+    const tag: ProposalTag = { session, firstSessionSequence, placement, weight, recheck, client };
     try {
       this.#api.proposeMany(
         range,
@@ -283,18 +285,28 @@ export class LocalSessionRelay implements SessionRelay {
     return this.#proposeControl({ kind: 'keep-alive', key, acknowledged }, () => {}, options);
   }
 
+  /** The end of a session waits in the same queue as its commands, so as not to overtake them. */
   async close(session: SessionId, options: CallOptions = {}): Promise<void> {
-    return this.#proposeControl({ kind: 'close', key: parseKey(session) }, () => {}, options);
+    const control = { kind: 'close', key: parseKey(session) } as const;
+    return this.#proposeControl(control, () => {}, options, session);
   }
+
+  /** For sessions in this process, whose commands share one queue with its other callers. */
+  readonly forOwnSessions: Pick<SessionRelay, 'close' | 'keepAlive'> = {
+    keepAlive: (...args) => this.keepAlive(...args),
+    close: async (session, options = {}) =>
+      this.#proposeControl({ kind: 'close', key: parseKey(session) }, () => {}, options),
+  };
 
   /** Proposes a *control* command: one that opens, keeps alive or closes a session. */
   async #proposeControl<T>(
     control: SessionControl,
     decode: (result: Uint8Array) => T,
     options: CallOptions,
+    client?: SessionId,
   ): Promise<T> {
-    // The end of a session must not overtake the session's commands.
-    const tag = (): ProposalTag => ({ session: controlMarker, isUrgent: control.kind !== 'close' });
+    const isUrgent = control.kind !== 'close';
+    const tag = (): ProposalTag => ({ session: controlMarker, isUrgent, client });
     return this.#api.proposeEncoded(() => encodeControl(control), decode, options, tag);
   }
 }

@@ -102,7 +102,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly #votePayload: VotePayloadSender;
   readonly #streamEnds: StreamEndPacer;
-  readonly relay: SessionRelay; // Opens sessions and proposes commands on behalf of clients.
+  readonly relay: LocalSessionRelay; // Opens sessions and proposes commands on behalf of clients.
   /** Not public. A machine from `defineMachine` runs the queries of local callers through it. */
   readonly queryPacer: QueryPacer;
   #closing: Promise<void> | undefined;
@@ -182,7 +182,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     // Every replica can handle `alwaysFitsBytes`, so a queued multicall stays valid even if the
     // group's size limit is lowered. A multicall cannot be split, so also keep it within the bytes
     // that the heaps allow in flight.
-    const bytes = Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, commands.windowBytes));
+    const bytes = Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, commands.window.bytesMax));
     const roomBytes = Math.min(this.#commandBytesMax, this.limits.pendingBytesMax - pending.bytes);
     return { calls: Math.max(0, freeWeight), bytes: bytes <= roomBytes ? bytes : 0 };
   }
@@ -201,7 +201,13 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkOptionNames(sessionOptions, sessionOptionNames);
     const { ttlMs = defaultTtlMs, ...options } = sessionOptions;
     const id = await this.relay.open(ttlMs, options);
-    const session = new LocalSession(id, ttlMs, this.#proposalApi, this.relay, this.#clock);
+    const session = new LocalSession(
+      id,
+      ttlMs,
+      this.#proposalApi,
+      this.relay.forOwnSessions,
+      this.#clock,
+    );
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));
     if (this.#closing !== undefined)

@@ -18,8 +18,8 @@ interface Cost {
 }
 
 /** A kind starts as if one call had taken this long, so its batches start small and then grow. */
-const initialMs = 1;
-/** A slot that takes this long halves the weight of earlier calls. */
+const initialMs = 5;
+/** Each time that commands execute for this long, the weight of earlier calls is halved. */
 const memoryMs = 20;
 /** Copying and sending this many bytes of results counts as at least a millisecond. */
 const resultBytesPerMs = 128 * 1024;
@@ -83,7 +83,7 @@ export class CommandCosts {
     let expectedMs = 0;
     for (const { callMs, newCalls } of counted) expectedMs += newCalls * callMs;
     const ms = Math.max(tookMs, resultBytes / resultBytesPerMs);
-    const weight = memoryMs / (memoryMs + ms);
+    const weight = ms <= memoryMs ? memoryMs / (memoryMs + ms) : 2 ** (-ms / memoryMs);
     for (let cost; (cost = counted.pop()) !== undefined; cost.newCalls = 0) {
       cost.ms = weight * cost.ms + (ms * cost.newCalls * cost.callMs) / expectedMs;
       cost.calls = weight * cost.calls + cost.newCalls;

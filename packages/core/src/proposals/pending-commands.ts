@@ -12,8 +12,9 @@ import type { Multicall } from '../api/multicall-target.ts';
 import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { commandCountOf, isPacked } from './command-list.ts';
-import { lateCallError, LateCalls } from './late-calls.ts';
+import { lateCallError } from './late-calls.ts';
 import { type Call, controlMarker, ProposalRing, type ProposalTag } from './proposal-ring.ts';
+import { type Source, Turns } from './turns.ts';
 
 const stateDone = 0;
 /** Waiting to be sent, and known not to have executed. */
@@ -27,8 +28,17 @@ const stateHeld = 4;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
-/** Urgent commands have this much room beyond the limits, because overload keeps the queue full. */
-const urgentReserve = 1 / 4;
+/**
+ * One source can fill the queue, so there is this much room beyond the limits for urgent commands,
+ * and for each source that holds at most `smallShare` of the limits.
+ */
+const reserveShare = 1 / 4;
+const smallShare = 1 / 64;
+/**
+ * A finished command occupies the ring until all older ones have finished too. The ring holds this
+ * many times `pendingCommandsMax`, because other sources overtake a long burst.
+ */
+const ringFactor = 4;
 
 export interface PendingCommandsOptions {
   readonly limits: Pick<Limits, 'pendingBytesMax' | 'pendingCommandsMax'>;
@@ -43,26 +53,18 @@ export interface PendingCommandsOptions {
 
 export class PendingCommands {
   readonly ring = new ProposalRing();
-  readonly lateCalls = new LateCalls();
-  /** False while urgent commands must wait for their turn. */
-  mayOvertake = true;
+  readonly turns = new Turns();
   readonly #options: PendingCommandsOptions;
   /** The lowest sequence that is not done. */
   #head = 1;
   /** The next sequence to assign. */
   #tail = 1;
-  /** Where the search for the next command to send starts. No lower sequence is queued. */
-  #cursor = 1;
   #queuedCount = 0;
   #count = 0;
   #bytes = 0;
   /** The sum of `extraWeight` over the pending calls. */
   #extraWeight = 0;
   #sentWeight = 0;
-  /** The urgent commands that are queued. */
-  readonly #urgent = new Set<number>();
-  /** The urgent commands that occupy the ring, in order, as far as they fit into their reserve. */
-  readonly #reserved: number[] = [];
   #nextDeadlineMs = Infinity;
   /**
    * The pending commands that were resent although an earlier attempt may have executed, or may
@@ -87,18 +89,10 @@ export class PendingCommands {
     return this.#tail;
   }
 
-  /** The lowest queued sequence. If no command is queued, the next sequence to be assigned. */
+  /** The first queued command of this process's callers, or else the next sequence to assign. */
   get firstQueued(): number {
-    if (this.#queuedCount === 0) return this.#tail;
-    while (!this.isQueued(this.#cursor)) this.#cursor += 1;
-    return this.#cursor;
-  }
-
-  /** The first urgent command that is queued, if it may overtake, or else `firstQueued`. */
-  get nextToSend(): number {
-    if (this.#urgent.size > 0 && this.mayOvertake)
-      for (const sequence of this.#urgent) return sequence;
-    return this.firstQueued;
+    const { own } = this.turns;
+    return own.queuedCount === 0 ? this.#tail : own.firstQueued;
   }
 
   /** The weight of the commands that are sent and pending; see `countWithinWeight`. */
@@ -130,9 +124,9 @@ export class PendingCommands {
 
   /** How many more commands, or calls in multicalls, `pendingCommandsMax` allows. */
   get freeWeight(): number {
-    // Finished commands still occupy the ring until all older commands have finished too.
-    const weight = this.#tail - this.#head + this.#extraWeight - this.#reserved.length;
-    return this.#options.limits.pendingCommandsMax - weight;
+    const { pendingCommandsMax } = this.#options.limits;
+    const freeInRing = ringFactor * pendingCommandsMax - (this.#tail - this.#head);
+    return Math.min(freeInRing, pendingCommandsMax - this.#count - this.#extraWeight);
   }
 
   /**
@@ -148,11 +142,8 @@ export class PendingCommands {
   ): number {
     const count = commandCountOf(commands);
     const weight = tag?.weight ?? count;
-    const isUrgent = tag?.isUrgent === true;
-    const isReserved =
-      isUrgent &&
-      this.#reserved.length + 1 <= this.#options.limits.pendingCommandsMax * urgentReserve;
-    this.#checkRoom(count, weight, bytes, isReserved);
+    const source = this.#sourceOf(tag);
+    this.#checkRoom(source, count, weight, bytes);
     const first = this.#tail;
     if (count === 0) return first;
     const call: Call = {
@@ -165,7 +156,7 @@ export class PendingCommands {
       sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
       placement: tag?.placement ?? 'shared',
       recheck: tag?.recheck,
-      isUrgent,
+      source,
       extraWeight: weight - count,
       multicall: tag?.multicall,
       packed: isPacked(commands) ? commands.bytes : undefined,
@@ -174,16 +165,55 @@ export class PendingCommands {
     this.ring.ensureCapacity(this.#head, this.#tail, count);
     this.ring.put(call, commands, stateQueued);
     this.#readVersions(call);
-    if (this.#queuedCount === 0) this.lateCalls.endOverload();
-    if (isUrgent) this.#urgent.add(first);
-    if (isReserved) this.#reserved.push(first);
+    if (source.weight === 0) this.turns.keep(source);
+    else this.ring.link(source.last, first);
+    if (source.queuedCount === 0) source.lateCalls.endOverload();
+    source.last = first + count - 1;
+    source.weight += weight;
+    source.bytes += bytes;
+    this.#onQueued(source, first, count);
     this.#tail += count;
-    this.#queuedCount += count;
     this.#count += count;
     this.#bytes += bytes;
     this.#extraWeight += call.extraWeight;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nextDeadlineMsOf(call));
     return first;
+  }
+
+  #sourceOf(tag: ProposalTag | undefined): Source {
+    const { turns } = this;
+    if (tag?.isUrgent === true) return turns.urgent;
+    return tag?.client === undefined ? turns.own : turns.sourceOf(tag.client);
+  }
+
+  #onQueued(source: Source, first: number, count: number): void {
+    if (source.queuedCount === 0) this.turns.join(source);
+    if (source.queuedCount === 0 || first < source.firstQueued) source.firstQueued = first;
+    source.queuedCount += count;
+    this.#queuedCount += count;
+  }
+
+  /** Call after changing the state of the commands [from, to). */
+  #onDequeued(source: Source, from: number, to: number): void {
+    source.queuedCount -= to - from;
+    this.#queuedCount -= to - from;
+    if (source.queuedCount === 0) return this.turns.leave(source);
+    if (source.firstQueued === from) source.firstQueued = this.#nextQueuedOfSource(to - 1);
+  }
+
+  /** The source of command `sequence` must have a later command that is queued. */
+  #nextQueuedOfSource(sequence: number): number {
+    let s = this.ring.nextOfSource(sequence);
+    while (!this.isQueued(s)) s = this.ring.nextOfSource(s);
+    return s;
+  }
+
+  /** Returns the queued commands of `source`, in order. */
+  listQueued({ firstQueued, queuedCount }: Source): number[] {
+    const sequences = queuedCount === 0 ? [] : [firstQueued];
+    for (let s = firstQueued; sequences.length < queuedCount; )
+      sequences.push((s = this.#nextQueuedOfSource(s)));
+    return sequences;
   }
 
   #readVersions(call: Call): void {
@@ -198,16 +228,22 @@ export class PendingCommands {
     }
   }
 
-  #checkRoom(count: number, weight: number, bytes: number, isReserved: boolean): void {
+  #checkRoom(source: Source, count: number, weight: number, bytes: number): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
     // An empty queue accepts a single command even above the limits. Otherwise such a command
     // could never run.
     if (count === 1 && this.#count === 0) return;
+    const excessBytes = this.#bytes + bytes - pendingBytesMax;
+    const excessWeight = weight - this.freeWeight;
+    if (excessBytes <= 0 && excessWeight <= 0) return;
+    const isSmall =
+      source.weight + weight <= smallShare * pendingCommandsMax &&
+      source.bytes + bytes <= smallShare * pendingBytesMax;
+    const share = isSmall || source === this.turns.urgent ? reserveShare : 0;
     // The error advises splitting an oversized call, which is impossible with a single command.
-    const splittableBytes = count > 1 ? bytes : 0;
-    if (this.#bytes + bytes > pendingBytesMax * (isReserved ? 1 + urgentReserve : 1))
-      throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
-    if (weight > this.freeWeight && !isReserved)
+    if (excessBytes > share * pendingBytesMax)
+      throw pendingLimitError('pendingBytesMax', pendingBytesMax, count > 1 ? bytes : 0);
+    if (excessWeight > share * pendingCommandsMax)
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
@@ -238,7 +274,7 @@ export class PendingCommands {
     return this.#possiblyExecuted.has(sequence);
   }
 
-  /** Marks the queued commands [from, to) as sent. */
+  /** Marks the queued commands [from, to), which have one source, as sent. */
   markSent(from: number, to: number): void {
     const { ring } = this;
     for (let s = from; s < to; s += 1) ring.states[ring.indexOf(s)] = stateSent;
@@ -246,10 +282,9 @@ export class PendingCommands {
     if (this.#extraWeight > 0)
       for (let s = from; s < to; s += 1) weight += ring.callOf(s).extraWeight;
     this.#sentWeight += weight;
-    this.lateCalls.sentCount += weight;
-    if (this.#urgent.size > 0) for (let s = from; s < to; s += 1) this.#urgent.delete(s);
-    this.#queuedCount -= to - from;
-    if (this.#cursor === from) this.#cursor = to;
+    const { source } = ring.callOf(from);
+    source.lateCalls.sentCount += weight;
+    this.#onDequeued(source, from, to);
   }
 
   /** Marks the pending ones of `count` executed commands as held, or else as sent again. */
@@ -263,7 +298,9 @@ export class PendingCommands {
 
   /** Replaces the bytes of a queued command. */
   replace(sequence: number, command: Uint8Array): void {
-    this.#bytes += command.length - this.ring.byteLengthAt(this.ring.indexOf(sequence));
+    const addedBytes = command.length - this.ring.byteLengthAt(this.ring.indexOf(sequence));
+    this.#bytes += addedBytes;
+    this.ring.callOf(sequence).source.bytes += addedBytes;
     this.ring.replace(sequence, command);
   }
 
@@ -358,10 +395,8 @@ export class PendingCommands {
     this.ring.states[this.ring.indexOf(sequence)] = state;
     const call = this.ring.callOf(sequence);
     call.wait = undefined;
-    if (call.isUrgent) this.#urgent.add(sequence);
     this.#sentWeight -= 1 + call.extraWeight;
-    this.#queuedCount += 1;
-    this.#cursor = Math.min(this.#cursor, sequence);
+    this.#onQueued(call.source, sequence, 1);
   }
 
   /** Requeues the sent commands that have a session or are the library's own. */
@@ -388,33 +423,33 @@ export class PendingCommands {
   }
 
   /**
-   * Fails the unsent commands that `lateCalls` refuses, and returns their weight. Call it on every
-   * tick. The library's own commands cost next to nothing, and are never refused.
+   * Fails the unsent commands of `source` that are late, and returns their weight. Call it on every
+   * tick. Urgent commands and the library's own cost next to nothing, and are never refused.
    */
   refuseLate(
+    source: Source,
     nowMs: number,
     roundTripMs: number,
     backlogMs = 0,
     onRefused?: (call: Call) => void,
   ): number {
-    if (!this.lateCalls.tryBeginCheck(nowMs, this.#queuedCount, roundTripMs)) return 0;
+    const { lateCalls } = source;
+    if (source === this.turns.urgent) return 0;
+    if (!lateCalls.tryBeginCheck(nowMs, source.queuedCount, roundTripMs)) return 0;
+    let [weight, checkedBefore, isLate] = [0, 0, false];
     let error: RslError | undefined;
-    let weight = 0;
-    for (let s = this.firstQueued, end = this.#tail; s < end; ) {
-      if (this.#stateOf(s) !== stateQueued) {
-        s += 1;
-        continue;
-      }
+    for (const s of this.listQueued(source)) {
+      if (this.#stateOf(s) !== stateQueued) continue;
       const call = this.ring.callOf(s);
-      const isExempt = call.isUrgent || call.session === controlMarker;
-      const count = call.to - s + call.extraWeight;
-      if (isExempt || !this.lateCalls.pollRefusal(call, count, backlogMs)) s = call.to;
-      else onRefused?.(call);
-      for (; s < call.to; s += 1) {
-        if (this.#stateOf(s) !== stateQueued) continue;
-        weight += 1 + call.extraWeight;
-        this.#fail(s, (error ??= lateCallError()));
+      if (s >= checkedBefore) {
+        checkedBefore = call.to;
+        const count = call.to - s + call.extraWeight;
+        isLate = call.session !== controlMarker && lateCalls.pollRefusal(call, count, backlogMs);
+        if (isLate) onRefused?.(call);
       }
+      if (!isLate) continue;
+      weight += 1 + call.extraWeight;
+      this.#fail(s, (error ??= lateCallError()));
     }
     return weight;
   }
@@ -438,6 +473,7 @@ export class PendingCommands {
     if (multicall.pendingCount === 0) return this.#fail(sequence, error);
     if (!this.isUnsent(sequence)) return;
     call.extraWeight -= indexes.length;
+    call.source.weight -= indexes.length;
     this.#extraWeight -= indexes.length;
     // Free the bytes only once half of the calls are given up, so that the total cost is linear.
     if (multicall.givenUpCount >= multicall.pendingCount) this.removeGivenUpCalls(sequence);
@@ -470,19 +506,21 @@ export class PendingCommands {
 
   /** Marks the commands [from, to) as done. They must be all queued or all sent, in `call`. */
   #finish(call: Call, from: number, to: number): void {
-    if (this.isQueued(from)) this.#queuedCount -= to - from;
+    const { source } = call;
+    const wasQueued = this.isQueued(from);
+    const bytes = this.ring.release(call, from, to, stateDone);
+    if (wasQueued) this.#onDequeued(source, from, to);
     else this.#sentWeight -= to - from + call.extraWeight;
-    if (call.isUrgent) this.#urgent.delete(from);
-    this.#bytes -= this.ring.release(call, from, to, stateDone);
+    this.#bytes -= bytes;
+    source.bytes -= bytes;
+    source.weight -= to - from + call.extraWeight;
+    if (source.weight === 0) this.turns.forget(source);
     this.#count -= to - from;
     this.#extraWeight -= call.extraWeight;
     for (let s = from; s < to && this.#possiblyExecuted.size > 0; s += 1)
       this.#possiblyExecuted.delete(s);
     if (this.#head === from) this.#head = to;
     while (this.#head < this.#tail && !this.isPending(this.#head)) this.#head += 1;
-    this.#cursor = Math.max(this.#cursor, this.#head);
-    const reserved = this.#reserved;
-    while (reserved.length > 0 && (reserved[0] as number) < this.#head) reserved.shift();
     ensures(() => this.#count >= 0 && this.#bytes >= 0, 'proposals-3: each command finishes once');
     ensures(
       () => this.#bytes === 0,

@@ -10,13 +10,14 @@ const command = new Uint8Array(8);
 
 function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
   const state = { nowMs: 0, round: 1, isUp: true, executed: 0, backlogMax: 0, busyUntilMs: 0 };
-  const costs = new CommandCosts(); // Expects a millisecond of each command until it learns more.
+  const costs = new CommandCosts();
   let commandMs = 1;
   const setCommandMs = (ms: number): void => {
     commandMs = ms;
     const batch = { bytes: command, count: 1, start: () => 0, end: () => command.length };
     for (let i = 0; i < 1_000; i += 1) costs.learn(batch, ms);
   };
+  setCommandMs(1);
   const proposals = new ProposalQueue({
     self: 1,
     runId: 7,
@@ -24,7 +25,7 @@ function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
     costs,
     clock: { nowMs: () => state.nowMs },
   });
-  proposals.roundTripMs = roundTripMs;
+  proposals.window.roundTripMs = roundTripMs;
   const sent: { readonly header: SubBatchHeader; readonly dueMs: number }[] = [];
   const outcomes: Record<string, number> = {};
   const count = (outcome: string): void => void (outcomes[outcome] = (outcomes[outcome] ?? 0) + 1);
@@ -198,4 +199,57 @@ test("keeps up with cheap commands, which wait for another replica's slow ones",
   });
   expect(Object.keys(outcomes)).toEqual(['result']);
   expect(outcomes.result).toBeGreaterThan(38_000);
+});
+
+test.each([
+  { name: "the node's own callers", tag: undefined, commandMs: 50 },
+  { name: 'another client', tag: { client: 'job' }, commandMs: 50 },
+  { name: 'urgent commands', tag: { isUrgent: true }, commandMs: 50 },
+  { name: 'another client, with cheap commands', tag: { client: 'job' }, commandMs: 1 },
+])('a client gets its results during a long burst from $name', ({ commandMs, tag }) => {
+  const { outcomes, propose, repeat, run, setCommandMs, state } = createGroup(60);
+  setCommandMs(commandMs);
+  repeat(30_000 / commandMs, () => propose(300_000, undefined, tag))();
+  const latenciesMs: number[] = [];
+  const call = (startMs = state.nowMs): void =>
+    propose(10_000, () => (latenciesMs.push(state.nowMs - startMs), call()), { client: 'other' });
+  call();
+  run(5_000);
+  expect(Object.keys(outcomes)).toEqual(['result']);
+  expect(latenciesMs.length).toBeGreaterThan(10);
+  expect(Math.max(...latenciesMs)).toBeLessThan(500);
+});
+
+test('an overloaded client gets no command of another client refused', () => {
+  const { propose, repeat, run, state } = createGroup();
+  let resultCount = 0;
+  const flood = repeat(5, () => propose(1_000, undefined, { client: 'flood' }));
+  run(3_000, () => {
+    flood();
+    if (state.nowMs % 10 === 0) propose(1_000, () => (resultCount += 1), { client: 'other' });
+  });
+  run(1_000);
+  expect(resultCount).toBe(300);
+});
+
+test('a burst that has filled the queue leaves room for a client', () => {
+  const { propose, repeat, run } = createGroup(0, { pendingCommandsMax: 640 });
+  repeat(640, () => propose(10_000))();
+  expect(() => propose(10_000)).toThrow('too many pending commands');
+  let resultCount = 0;
+  const call = (): void => propose(10_000, () => (resultCount += 1), { client: 'other' });
+  repeat(10, call)();
+  expect(call).toThrow('too many pending commands');
+  run(100);
+  expect(resultCount).toBe(10);
+});
+
+test('callers that keep coming back do not starve a burst', () => {
+  const { propose, repeat, run } = createGroup();
+  let burstCount = 0;
+  repeat(1_000, () => propose(60_000, () => (burstCount += 1)))();
+  const call = (client: string): void => propose(10_000, () => call(client), { client });
+  for (let i = 0; i < 300; i += 1) call(`${i}`);
+  run(3_000);
+  expect(burstCount).toBeGreaterThan(10);
 });

@@ -1,14 +1,6 @@
 /**
- * The queue of a replica's own commands. Each is sent to the leader of some ballot in a *sub-batch*
- * (an encoded run of commands).
- *
- * A command without a session is not deduplicated. After a leader change, it is queued again only
- * when its first copy can no longer execute. That is the case once a batch created in a higher
- * ballot has executed, because replicas then skip batches created in lower ballots (see
- * `StateMachineRunner.execute`).
- *
- * Under overload, commands wait here and not on the leader (`CallWindow`), because here they can
- * still be refused with a known outcome (`LateCalls`).
+ * Hands a replica's commands to the leader in *sub-batches* (encoded runs of commands). `Turns`
+ * chooses whose commands go next, `CommandWindow` how many, and `Resender` which go again.
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
@@ -18,21 +10,19 @@ import {
   type SubBatchHeader,
   subBatchHeaderBytesMax,
 } from '../codec/sub-batch.ts';
-import { asRslError } from '../errors/as-rsl-error.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
-import { CallWindow } from './call-window.ts';
 import type { CommandCosts } from './command-costs.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
+import { bytesPerMs, CommandWindow } from './command-window.ts';
 import { HeldResults } from './held-results.ts';
-import { InFlight } from './in-flight.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { type Call, controlMarker, type ProposalTag } from './proposal-ring.ts';
-import { SentBallots } from './sent-ballots.ts';
+import { type CheckAgain, Resender, retryAdvice } from './resender.ts';
 import { SessionRenewer, type SessionRenewerOptions } from './session-renewer.ts';
 import { SubBatchPacker } from './sub-batch-packer.ts';
 
@@ -49,11 +39,6 @@ export interface ProposalQueueOptions extends PendingCommandsOptions, SessionRen
   readonly clock?: Pick<Clock, 'nowMs'>;
 }
 
-/** A disk or a network can be the limit too, so this many bytes count as at least a millisecond. */
-const bytesPerMs = 32 * 1024;
-/** See `#mayHaveLostCommands`. */
-const probeAfterMs = 1_000;
-
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
@@ -63,20 +48,17 @@ export class ProposalQueue {
   executedAtMs = -Infinity;
   /** The latest deadline among the sub-batches that `takeSubBatches` last returned. */
   takenDeadlineMs = 0;
-  /** No further command is sent while at least this many bytes of commands are in flight. */
-  windowBytes = Infinity;
+  readonly window = new CommandWindow();
   readonly #options: ProposalQueueOptions;
-  readonly #inFlight = new InFlight();
-  /** Its unit is a millisecond of expected execution time. */
-  readonly #window = new CallWindow({ sizeMin: 1, queueMsMax: 100 });
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
-  #sent = new SentBallots();
-  #sentAtMs = -Infinity;
+  readonly #resender: Resender;
   /** True if renewals have gone ahead of the queue since it was last served. */
   #isQueuesTurn = false;
-  /** How much more time the urgent commands that overtook have had than the commands in order. */
-  #overtakenMs = 0;
+  /** True if a batch has executed since the last tick. */
+  #hasNewAnswer = false;
+  /** The expected time that is left in the batch that is being filled. */
+  #batchMsLeft = 0;
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -85,18 +67,12 @@ export class ProposalQueue {
     this.held = new HeldResults(this.pending);
     this.renewer = new SessionRenewer(this.pending, options);
     this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
-    this.roundTripMs = 0;
     this.#sizeLimit = new CommandSizeLimit(options.limits.commandBytesMax);
+    this.#resender = new Resender(this.pending, this.#sizeLimit);
   }
 
   get hasQueued(): boolean {
     return this.pending.queuedCount > 0;
-  }
-
-  /** How long a command takes from here if it waits for no other. */
-  set roundTripMs(roundTripMs: number) {
-    this.#window.roundTripMs = roundTripMs;
-    this.#window.startSize = roundTripMs + batchMsMax;
   }
 
   /**
@@ -149,57 +125,36 @@ export class ProposalQueue {
     const { pending } = this;
     const { sendableBytesMax } = this.#sizeLimit;
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
-    const { nextToSend, queuedCount } = pending;
+    const { queuedCount, turns } = pending;
+    const { window } = this;
+    const source = turns.advance();
+    const { firstQueued: firstSequence } = source;
     const nowMs = this.#options.clock?.nowMs() ?? 0;
-    const leftMs = pending.ring.callOf(nextToSend).deadlineMs - nowMs;
-    const queueMs = this.#window.queueMsFor(leftMs);
-    const isAlone = queuedCount === 1 && this.#inFlight.bytes === 0;
-    const roomMs = isAlone ? queueMs : this.#window.pollRoom(this.#inFlight.ms, leftMs, nowMs);
-    const freeBytes = this.windowBytes - this.#inFlight.bytes;
-    const hasRoom = roomMs > 0 && freeBytes > 0;
-    if (!hasRoom && !this.#mayHaveLostCommands(nowMs)) return undefined;
-    // Exceed the room a little, or a full window would be refilled in ever smaller pieces.
-    const allowedMs = hasRoom ? Math.max(roomMs, this.#inFlight.ms / 4) : 0;
-    const isOvertaking = nextToSend !== pending.firstQueued;
+    const leftMs = pending.ring.callOf(firstSequence).deadlineMs - nowMs;
+    const roomMs = window.pollRoomMs(queuedCount, leftMs, nowMs);
+    if (roomMs === 0 && !(pending.sentWeight === 0 && window.mayHaveLostCommands(nowMs)))
+      return undefined;
+    const turnMs = turns.leftMsOf(source);
+    const allowedMs = Math.min(roomMs, turnMs);
     const subBatch = this.#packer.pack(
+      firstSequence,
       commandsMax,
-      Math.min(bytesMax, sendableBytesMax, freeBytes, allowedMs * bytesPerMs),
+      Math.min(bytesMax, sendableBytesMax, window.freeBytes, allowedMs * bytesPerMs),
       scratch,
-      Math.min(msMax, queueMs, allowedMs),
+      Math.min(msMax, allowedMs),
     );
-    this.#sent.forgetThrough(pending.doneThrough);
-    this.#sent.add(ballot, nextToSend, nextToSend + queuedCount - pending.queuedCount);
-    const { packedMs: executionMs } = this.#packer;
+    const count = queuedCount - pending.queuedCount;
+    const { hasRunOutOfTime, packedMs: executionMs } = this.#packer;
     const { length: bytes } = subBatch;
     const ms = Math.max(executionMs, bytes / bytesPerMs);
-    this.#inFlight.add({ ballot, firstSequence: nextToSend, bytes, executionMs, ms });
-    this.#sentAtMs = nowMs;
+    this.#resender.onSent(ballot, firstSequence, firstSequence + count);
+    window.onSent({ ballot, firstSequence, bytes, executionMs, ms }, nowMs);
     // Where a batch has room for few commands, their places in it are scarcer than the time.
-    const takenMs = Math.max(ms, (batchMsMax * (queuedCount - pending.queuedCount)) / commandsMax);
-    if (isOvertaking || this.#overtakenMs > 0)
-      this.#addOvertakenMs(isOvertaking ? takenMs : -takenMs);
+    turns.charge(source, Math.max(ms, (batchMsMax * count) / commandsMax));
+    // A run that was cut short leaves too little time for another command, unless its turn ended.
+    const isFull = hasRunOutOfTime && turnMs >= Math.min(msMax, roomMs);
+    this.#batchMsLeft = isFull ? 0 : msMax - executionMs;
     return subBatch;
-  }
-
-  /** Urgent commands overtake for at most half of the time, because they can be endless too. */
-  #addOvertakenMs(ms: number): void {
-    this.#overtakenMs = this.hasQueued ? Math.max(0, this.#overtakenMs + ms) : 0;
-    this.pending.mayOvertake = this.#overtakenMs < batchMsMax;
-  }
-
-  /**
-   * True if all callers of the commands in flight have left, and nothing has been sent for a while.
-   * One more command is then sent. When that executes, any lost commands leave the window.
-   */
-  #mayHaveLostCommands(nowMs: number): boolean {
-    if (this.#inFlight.bytes === 0 || this.windowBytes === 0) return false;
-    return this.pending.sentWeight === 0 && nowMs - this.#sentAtMs >= probeAfterMs;
-  }
-
-  /** Call when the commands in flight may never be seen to execute. */
-  #restartWindow(): void {
-    this.#inFlight.clear();
-    this.#window.endBurst();
   }
 
   /**
@@ -241,7 +196,7 @@ export class ProposalQueue {
       if (
         commandsLeft <= 0 ||
         msLeft <= 0 ||
-        (subBatches.length > 0 && this.#nextSubBatchBytes > bytesMax - bytes)
+        (subBatches.length > 0 && this.#measureNextSubBatch() > bytesMax - bytes)
       )
         break;
       const subBatch = this.takeSubBatch(ballot, commandsLeft, bytesMax - bytes, scratch, msLeft);
@@ -250,116 +205,66 @@ export class ProposalQueue {
       this.takenDeadlineMs = Math.max(earlierMs, this.#packer.packedDeadlineMs);
       subBatches.push(subBatch);
       bytes += subBatch.length;
-      // A run that the time has cut short leaves too little of it for another command.
-      msLeft = this.#packer.hasRunOutOfTime ? 0 : msLeft - this.#packer.packedMs;
+      msLeft = this.#batchMsLeft;
     }
     return subBatches;
   }
 
   /** An upper bound on the size of a sub-batch with only the next queued command. */
-  get #nextSubBatchBytes(): number {
-    const { nextToSend, ring } = this.pending;
-    const bytes = ring.byteLengthAt(ring.indexOf(nextToSend));
+  #measureNextSubBatch(): number {
+    const { ring, turns } = this.pending;
+    const bytes = ring.byteLengthAt(ring.indexOf(turns.advance().firstQueued));
     return subBatchHeaderBytesMax + encodedCommandBytesOf(bytes);
   }
 
   /** Call after each live batch, with its sub-batches. */
   onExecuted(subBatches: readonly SubBatchHeader[], nowMs: number): void {
-    this.pending.lateCalls.onAnswer();
-    const { executionMs } = this.#inFlight;
-    let ms = 0;
-    for (const { firstSequence, origin, runId } of subBatches)
-      if (origin === this.#options.self && runId === this.runId)
-        ms += this.#inFlight.onExecuted(firstSequence);
-    if (ms === 0) return;
-    this.executedAtMs = nowMs;
-    this.#window.onAnswered(ms, nowMs, executionMs - this.#inFlight.executionMs);
+    this.#hasNewAnswer = true;
+    for (const { firstSequence, origin, runId } of subBatches) {
+      const isOwn = origin === this.#options.self && runId === this.runId;
+      if (isOwn && this.window.onExecuted(firstSequence, nowMs)) this.executedAtMs = nowMs;
+    }
   }
 
   /** Refuses the late commands and returns their weight, and renews the sessions that wait. */
   onTick(nowMs: number): number {
-    const { pending } = this;
+    const { pending, window } = this;
+    const hasNewAnswer = this.#hasNewAnswer;
+    this.#hasNewAnswer = false;
     this.renewer.onTick(nowMs);
     if (pending.count === 0) pending.ring.shrink();
-    if (pending.queuedCount === 0) this.#window.endBurst();
-    const { roundTripMs } = this.#window;
-    return pending.refuseLate(nowMs, roundTripMs, this.#inFlight.executionMs, this.#renewSessionOf);
+    if (pending.queuedCount === 0) window.endBurst();
+    if (pending.queuedCount === 0 || !hasNewAnswer) return 0;
+    let weight = 0;
+    for (const source of pending.turns.listWaiting()) {
+      source.lateCalls.onAnswer();
+      const { executionMs, roundTripMs } = window;
+      weight += pending.refuseLate(source, nowMs, roundTripMs, executionMs, this.#renewSessionOf);
+    }
+    return weight;
   }
 
   readonly #renewSessionOf = ({ session }: Call): void => {
     if (session !== controlMarker) this.renewer.renew(session);
   };
 
-  /**
-   * Requeues commands sent in lower ballots, as not executed. Call only after a batch of `ballot`
-   * has executed.
-   */
+  /** See `Resender`, also for the next two methods. */
   abandonOlderBallots(ballot: Ballot): void {
-    if (this.#inFlight.removeOlderThan(ballot)) this.#window.endBurst();
-    if (this.#sent.isEmpty) return;
-    const { doneThrough } = this.pending;
-    this.#sent.forgetThrough(doneThrough);
-    const ranges = this.#sent.takeOlderThan(ballot);
-    if (ranges === undefined) return;
-    for (const { from, to } of ranges) {
-      for (let s = Math.max(from, doneThrough + 1); s < to; s += 1)
-        this.pending.requeue(s, 'not-executed');
-    }
-    this.#rejectOversized();
+    this.window.removeOlderThan(ballot);
+    if (this.#resender.abandonOlderBallots(ballot)) this.#rejectOversized();
   }
 
-  /**
-   * Requeues all commands with a new `stamp`, right after the group has switched releases. A copy
-   * that was sent with an older stamp can no longer execute. The commands keep their place in the
-   * queue, and thus their order. `recheck` is undefined if the same code is still active.
-   */
-  onSwitch(stamp: number, recheck: ((command: Uint8Array) => Uint8Array) | undefined): void {
-    const { pending } = this;
-    const { ring } = pending;
-    const errors = new Map<number, RslError>();
-    // A change of leader must not requeue a command once more, for the sake of its earlier copy.
-    this.#sent = new SentBallots();
-    this.#restartWindow();
-    for (const sequence of pending.listSequences()) {
-      pending.requeue(sequence, 'not-executed');
-      ring.versions[ring.indexOf(sequence)] = stamp;
-      const call = ring.callOf(sequence);
-      if (recheck === undefined || call.session === controlMarker) continue;
-      try {
-        const command = call.recheck?.(sequence - call.from) ?? recheck(ring.commandAt(sequence));
-        this.#sizeLimit.check(command.length);
-        this.#sizeLimit.onQueued(command.length);
-        pending.replace(sequence, command);
-      } catch (error) {
-        errors.set(sequence, asRslError(error));
-      }
-    }
-    // Listeners may propose commands, so call them only once the queue is consistent.
-    for (const [sequence, error] of errors) pending.reject(sequence, error);
+  onSwitch(stamp: number, recheck: CheckAgain | undefined): void {
+    this.window.restart();
+    this.#resender.onSwitch(stamp, recheck);
   }
 
-  /**
-   * Handles the sent commands, which may have executed in a slot that the snapshot covers:
-   * - A command with a session is resent.
-   * - A command that opens, keeps alive or closes a session is resent. At worst, a duplicate opens
-   *   an unused session, which later expires.
-   * - Any other command fails with an unknown outcome.
-   */
   onSnapshotInstalled(): void {
-    const { pending } = this;
-    this.#sent = new SentBallots();
-    this.#restartWindow();
+    this.window.restart();
     this.held.discard();
-    pending.resendSessionCommands();
-    pending.rejectEach((mayExecute, sequence) =>
-      mayExecute && pending.ring.callOf(sequence).session === undefined
-        ? snapshotInstalledError()
-        : undefined,
-    );
+    this.#resender.onSnapshotInstalled();
   }
 }
-
-const retryAdvice = 'check whether it took effect before sending it again';
 
 /** The error for an overdue command. `explanation` holds sentences to add to the message. */
 export function deadlineError(mayExecute: boolean, explanation?: string): RslError {
@@ -369,9 +274,3 @@ export function deadlineError(mayExecute: boolean, explanation?: string): RslErr
     : 'no leader accepted the command in time; try again';
   return new RslError(mayExecute ? 'RSL_OUTCOME_UNKNOWN' : 'RSL_NOT_LEADER', message + suffix);
 }
-
-const snapshotInstalledError = (): RslError =>
-  new RslError(
-    'RSL_OUTCOME_UNKNOWN',
-    `the replica caught up from a snapshot, which may include the command; ${retryAdvice}`,
-  );

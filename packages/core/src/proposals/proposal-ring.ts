@@ -6,8 +6,10 @@ import type { CommandList, ResultListener } from '../api/api.ts';
 import type { Multicall } from '../api/multicall-target.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type Placement, type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
+import type { SessionId } from '../sessions/session-key.ts';
 import { isPacked } from './command-list.ts';
 import type { WaitingCall } from './late-calls.ts';
+import type { Source } from './turns.ts';
 
 /** A client session. `slot` and `offset` locate the command that opened the session. */
 export interface SessionRef {
@@ -38,6 +40,8 @@ export interface ProposalTag {
   readonly multicall?: Multicall | undefined;
   /** Set if the call is a single command that goes ahead of the queue, and is never late. */
   readonly isUrgent?: boolean | undefined;
+  /** The session of the remote client whose turn the commands take. */
+  readonly client?: SessionId | undefined;
 }
 
 /** The commands that were added together, which have the sequence numbers [from, to). */
@@ -50,7 +54,7 @@ export interface Call extends WaitingCall {
   readonly sessionSequenceDelta: number;
   readonly placement: Placement;
   readonly recheck: Recheck | undefined;
-  readonly isUrgent: boolean;
+  readonly source: Source;
   /** By how much the weight of a multicall exceeds 1. Otherwise 0. */
   extraWeight: number;
   readonly multicall: Multicall | undefined;
@@ -62,7 +66,7 @@ export interface Call extends WaitingCall {
 type CommandReader<T> = (bytes: Uint8Array, start: number, end: number) => T;
 
 const initialCapacity = 64;
-/** A ring of this capacity takes about 140 KB, which is not worth giving back. */
+/** A ring of this capacity takes about 150 KB, which is not worth giving back. */
 const keptCapacityMax = 4_096;
 
 export class ProposalRing {
@@ -84,6 +88,8 @@ export class ProposalRing {
    */
   #calls: (Call | undefined)[] = [];
   #distancesToLast = new Uint32Array(0);
+  /** At the index of a call's last command: how far ahead the next call of its source begins. */
+  #distancesToNext = new Uint32Array(0);
   #capacity = 0;
 
   constructor() {
@@ -134,6 +140,18 @@ export class ProposalRing {
       }
     }
     this.#calls[this.indexOf(to - 1)] = call;
+  }
+
+  /** Records that the next call of the source of command `last` begins with command `next`. */
+  link(last: number, next: number): void {
+    this.#distancesToNext[this.indexOf(last)] = next - last;
+  }
+
+  /** Returns the next command of the same source, which must exist. */
+  nextOfSource(sequence: number): number {
+    const index = this.indexOf(sequence);
+    if (this.#distancesToLast[index] !== 0) return sequence + 1;
+    return sequence + (this.#distancesToNext[index] as number);
   }
 
   /** Returns the call that added a command. The command must be pending. */
@@ -209,7 +227,7 @@ export class ProposalRing {
 
   get #arrays(): Record<number, unknown>[] {
     const numbers = [this.states, this.versions, this.#starts, this.#ends, this.#distancesToLast];
-    return [...numbers, this.#buffers, this.#calls];
+    return [...numbers, this.#distancesToNext, this.#buffers, this.#calls];
   }
 
   #allocate(capacity: number): void {
@@ -221,5 +239,6 @@ export class ProposalRing {
     this.#ends = new Uint32Array(capacity);
     this.#calls = new Array<undefined>(capacity).fill(undefined);
     this.#distancesToLast = new Uint32Array(capacity);
+    this.#distancesToNext = new Uint32Array(capacity);
   }
 }

@@ -30,8 +30,8 @@ test('sends queued commands even if a renewal is due for every slot', () => {
 
 test('keeps renewing while no queued command may be sent', () => {
   const { proposals, takeWithRenewalDue } = setUp();
-  proposals.windowBytes = 0;
+  proposals.window.bytesMax = 0;
   expect([...takeWithRenewalDue(), ...takeWithRenewalDue()]).toEqual(['renewal', 'renewal']);
-  proposals.windowBytes = Infinity;
+  proposals.window.bytesMax = Infinity;
   expect(takeWithRenewalDue()).toEqual(['command 0']);
 });

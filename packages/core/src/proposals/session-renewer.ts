@@ -56,8 +56,8 @@ export class SessionRenewer {
     const pending = this.#pending;
     const { ring } = pending;
     if (pending.queuedCount === 0 && this.due.size > 0) this.due.clear();
-    for (let s = pending.firstQueued, previous; s < this.#checkedBefore; s += 1) {
-      if (!pending.isQueued(s)) continue;
+    let previous: ProposalTag['session'];
+    for (const s of pending.queuedCount === 0 ? [] : this.#listWaiting()) {
       const { session } = ring.callOf(s);
       if (session === previous && session !== controlMarker) continue;
       previous = session;
@@ -70,6 +70,12 @@ export class SessionRenewer {
     }
     this.#checkedAtMs = nowMs;
     this.#checkedBefore = pending.nextSequence;
+  }
+
+  #listWaiting(): number[] {
+    const pending = this.#pending;
+    const queued = pending.turns.listWaiting().flatMap((source) => pending.listQueued(source));
+    return queued.filter((sequence) => sequence < this.#checkedBefore);
   }
 
   #find(key: SessionKey | undefined): SessionState | undefined {

@@ -73,7 +73,7 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#hooks = hooks;
     this.#replicaLimits = limits;
     this.pending = new PendingCommands({ limits });
-    this.lateCalls = this.pending.lateCalls;
+    this.lateCalls = this.pending.turns.own.lateCalls;
     // The origin and the run ID identify a replica, so a client has neither.
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = (this.#source = { group, replica: undefined });
@@ -154,7 +154,7 @@ export class SessionSender<C, R> implements ProposalSink {
   refuseLate(nowMs: number): number {
     const { pending, window } = this;
     if (pending.queuedCount === 0) window.endBurst();
-    return pending.refuseLate(nowMs, window.roundTripMs);
+    return pending.refuseLate(pending.turns.own, nowMs, window.roundTripMs);
   }
 
   /**
@@ -174,7 +174,11 @@ export class SessionSender<C, R> implements ProposalSink {
     const roomCount = isClosing ? commandsMax : this.#pollRoom(nowMs);
     const countMax = Math.min(acceptedCount, roomCount, commandsMax);
     if (countMax <= 0) return undefined;
-    const subBatch = this.#packer.pack(this.#countWithSharedDeadline(countMax, nowMs), bytesMax);
+    const subBatch = this.#packer.pack(
+      firstQueued,
+      this.#countWithSharedDeadline(countMax, nowMs),
+      bytesMax,
+    );
     if (spanChannel.hasSubscribers)
       this.#publish('send', firstQueued, queuedCount - this.pending.queuedCount);
     return subBatch;

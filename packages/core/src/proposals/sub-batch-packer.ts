@@ -35,11 +35,16 @@ export class SubBatchPacker {
   }
 
   /**
-   * Encodes the next queued commands, of which there must be one, and marks them as sent. Stays
-   * within the limits, except that the first command is taken whatever its size.
+   * Encodes the command `from`, which must be queued, and those after it, and marks them as sent.
+   * Stays within the limits, except that the first command is taken whatever its size.
    */
-  pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer, msMax = 0): Uint8Array {
-    const from = this.#pending.nextToSend;
+  pack(
+    from: number,
+    commandsMax: number,
+    bytesMax: number,
+    scratch?: ScratchBuffer,
+    msMax = 0,
+  ): Uint8Array {
     const header = this.#headerAt(from);
     const countMax = header.placement === 'shared' ? commandsMax : 1;
     const commandBytesMax = bytesMax - subBatchHeaderBytesOf(header);
@@ -105,8 +110,8 @@ export class SubBatchPacker {
 }
 
 /** True if `next` may share a slot, and continues the same session (or none) without a gap. */
-function canShareSubBatch({ isUrgent, session, sessionSequenceDelta }: Call, next: Call): boolean {
-  if (next.placement !== 'shared' || isUrgent !== next.isUrgent) return false;
+function canShareSubBatch({ session, sessionSequenceDelta, source }: Call, next: Call): boolean {
+  if (next.placement !== 'shared' || source !== next.source) return false;
   const other = next.session;
   if (session === undefined || session === controlMarker) return session === other;
   if (other === undefined || other === controlMarker) return false;

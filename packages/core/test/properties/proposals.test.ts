@@ -19,7 +19,12 @@ const limits = {
 const runId = 5;
 
 type Action =
-  | { readonly kind: 'add'; readonly sizes: readonly number[]; readonly deadlineMs: number }
+  | {
+      readonly kind: 'add';
+      readonly sizes: readonly number[];
+      readonly deadlineMs: number;
+      readonly client: string | undefined;
+    }
   | {
       readonly kind: 'take';
       readonly round: number;
@@ -40,13 +45,19 @@ const sizes = fc.oneof(
   // More commands than the ring's initial capacity.
   { weight: 1, arbitrary: fc.constant(new Array<number>(1_100).fill(3)) },
 );
+const client = fc.constantFrom(undefined, undefined, 'a', 'b', 'c');
 const round = fc.integer({ min: 1, max: 6 });
 const index = fc.nat({ max: 3_000 });
 const actions = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Action> }[]>(
     {
       weight: 5,
-      arbitrary: fc.record({ kind: literal('add'), sizes, deadlineMs: fc.nat({ max: 900 }) }),
+      arbitrary: fc.record({
+        kind: literal('add'),
+        sizes,
+        deadlineMs: fc.nat({ max: 900 }),
+        client,
+      }),
     },
     {
       weight: 6,
@@ -67,6 +78,7 @@ const actions = fc.array(
 
 interface Command {
   readonly sequence: number;
+  readonly client: string | undefined;
   readonly bytes: number;
   readonly deadlineMs: number;
   state: 'queued' | 'sent' | 'done';
@@ -84,7 +96,8 @@ class QueueTester {
   #highestRound = 1;
 
   run(action: Action): void {
-    if (action.kind === 'add') this.#add(action.sizes, this.#nowMs + action.deadlineMs);
+    if (action.kind === 'add')
+      this.#add(action.sizes, this.#nowMs + action.deadlineMs, action.client);
     if (action.kind === 'take') this.#take(action);
     if (action.kind === 'resolve') this.#resolve(action.index);
     if (action.kind === 'cancel') {
@@ -115,15 +128,24 @@ class QueueTester {
     this.#compare();
   }
 
-  #add(bytes: readonly number[], deadlineMs: number): void {
+  #add(bytes: readonly number[], deadlineMs: number, client: string | undefined): void {
     const pending = this.#commands.filter((c) => c.state !== 'done');
     const first = this.#commands.length + 1;
+    const own = pending.filter((c) => c.client === client);
     const span = first + bytes.length - (pending[0]?.sequence ?? first);
-    const pendingBytes = pending.reduce((sum, c) => sum + c.bytes, 0);
     const addedBytes = bytes.reduce((sum, n) => sum + n, 0);
+    /** The largest part of a limit that `commands` and the new ones take. */
+    const shareOf = (commands: readonly Command[]): number =>
+      Math.max(
+        (commands.length + bytes.length) / limits.pendingCommandsMax,
+        commands.reduce((sum, c) => sum + c.bytes, addedBytes) / limits.pendingBytesMax,
+      );
+    const reserve = shareOf(own) <= 1 / 64 ? 1 / 4 : 0;
+    const isFull =
+      shareOf(pending) > 1 + reserve || span > (4 + reserve) * limits.pendingCommandsMax;
     const code = bytes.some((n) => n > limits.commandBytesMax)
       ? 'RSL_COMMAND_TOO_LARGE'
-      : span > limits.pendingCommandsMax || pendingBytes + addedBytes > limits.pendingBytesMax
+      : isFull
         ? 'RSL_OVERLOADED'
         : undefined;
     const sink: ResultListener = {
@@ -131,7 +153,7 @@ class QueueTester {
       error: (i, error: RslError) => this.#onOutcome(first + i, error.outcome),
     };
     const commands = bytes.map((n) => new Uint8Array(n));
-    const add = () => this.#proposals.add(commands, sink, deadlineMs);
+    const add = () => this.#proposals.add(commands, sink, deadlineMs, { client });
     if (code !== undefined) {
       expect(add).toThrowError(expect.objectContaining({ code }) as Error);
       return;
@@ -141,6 +163,7 @@ class QueueTester {
       const outcomes = { expectedOutcome: undefined, reportedOutcome: undefined };
       this.#commands.push({
         sequence: first + i,
+        client,
         bytes: n,
         deadlineMs,
         state: 'queued',
@@ -174,13 +197,17 @@ class QueueTester {
       return;
     }
     const header = checkSubBatch(subBatch);
-    expect(header).toMatchObject({ origin: 3, runId, firstSequence: queued[0]?.sequence });
+    // Sources take turns, and each keeps its order.
+    const { client } = this.#commands[header.firstSequence - 1] as Command;
+    const firstSequence = queued.find((c) => c.client === client)?.sequence;
+    expect(header).toMatchObject({ origin: 3, runId, firstSequence });
     expect(header.count).toBeGreaterThan(0);
     expect(header.count).toBeLessThanOrEqual(commandsMax);
     if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(bytesMax + 64);
     for (let i = 0; i < header.count; i += 1) {
       const command = this.#commands[header.firstSequence - 1 + i] as Command;
       assert.equal(command.state, 'queued', `${command.sequence}`);
+      assert.equal(command.client, client);
       command.state = 'sent';
       command.round = this.#highestRound;
     }
