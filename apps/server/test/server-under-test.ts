@@ -1,6 +1,7 @@
 /** A server on a real socket, backed by a `FakeReplica`. */
-import { MemoryBudget, WorkShare } from '@rsl/client/internal';
+import { MemoryBudget } from '@rsl/client/internal';
 import { silentLogger } from '@rsl/core';
+import { WorkShare } from '@rsl/core/internal';
 import { systemClock } from '@rsl/core/protocol';
 import { FakeReplica } from '@rsl/fixtures/server/fake-replica.ts';
 import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';

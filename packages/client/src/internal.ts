@@ -9,7 +9,6 @@ export {
 } from './gateway/budgets/memory-budget.ts';
 export { GroupRouter } from './gateway/group-router.ts';
 export { createLocalWatchers, localWatches } from './local-watches.ts';
-export { shareOf, type WorkLane, WorkShare } from './gateway/budgets/work-share.ts';
 export { resolveConnector } from './connect.ts';
 export {
   combineTlsControls,

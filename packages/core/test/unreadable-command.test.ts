@@ -3,7 +3,7 @@ import { Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryClientNetwork } from '@rsl/testing';
-import { LocalSessionRelay } from '../src/application/session-relay.ts';
+import { LocalSessionRelay } from '../src/calls/sessions/session-relay.ts';
 import type { ProposalTag } from '../src/proposals/proposal-ring.ts';
 import { sessionIdOf } from '../src/sessions/session-key.ts';
 

@@ -88,7 +88,9 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
    */
   editOffline(edit: (state: S) => unknown): Promise<void>;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
-  commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
+  commands(
+    proposer: Pick<Replica<Invocation, unknown>, 'propose'> & Partial<Pick<Replica, 'internals'>>,
+  ): C;
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier' | 'confirm'>): Q;
   /**

@@ -33,6 +33,12 @@ class ScriptedReplica extends EventEmitter {
   sendReport = vi.fn((to: number, text?: string): void => {
     queueMicrotask(() => replicas[to - 1]?.emit('report', { from: this.id, text }));
   });
+  internals = {
+    reports: {
+      send: this.sendReport,
+      listen: (listener: (event: unknown) => void) => this.on('report', listener),
+    },
+  };
   peerReports = async () =>
     replicas
       .filter((other) => other !== this)

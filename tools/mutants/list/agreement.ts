@@ -15,14 +15,14 @@ const membershipScripts = `${scripts}/membership.test.ts`;
 export const agreementMutants: readonly Mutant[] = [
   {
     name: 'V7: returns results before their slot is confirmed',
-    file: 'packages/core/src/application/answers/answer-gate.ts',
+    file: 'packages/core/src/calls/reads/answer-gate.ts',
     find: 'isHeld && slot > this.#releasedThrough ? slot : 0;',
     replace: '0;',
     killer: holdingScripts,
   },
   {
     name: 'V7: answers a local query before its slot is confirmed',
-    file: 'packages/core/src/application/answers/confirmed-read.ts',
+    file: 'packages/core/src/calls/reads/confirmed-read.ts',
     find: 'return replica.confirm(options)?.then(() => result) ?? result;',
     replace: 'return result;',
     killer: holdingScripts,

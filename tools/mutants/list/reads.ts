@@ -101,9 +101,9 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'Q3: resolves an atLeast read before its slot executes',
     file: 'packages/core/src/application/local-application.ts',
-    find: 'this.#runner.execute(slot, value, live);',
-    replace: `this.#barriers.onExecuted(slot);
-    this.#runner.execute(slot, value, live);`,
+    find: 'progress.execute(slot, value, live);',
+    replace: `desk.barriers.onExecuted(slot);
+    progress.execute(slot, value, live);`,
     killer: 'packages/core/src/application/local-application.test.ts',
   },
 ];

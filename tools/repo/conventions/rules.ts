@@ -234,12 +234,14 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     lanes: coreBase,
     // The engine and the application know each other only through boundary.ts.
     engine: [...coreBase, 'boundary.ts', 'metrics'],
-    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
+    calls: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
+    application: [...coreBase, 'boundary.ts', 'calls', 'metrics', 'proposals'],
     worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics'],
     assembly: [
       ...coreBase,
       'application',
       'boundary.ts',
+      'calls',
       'engine',
       'metrics',
       'proposals',

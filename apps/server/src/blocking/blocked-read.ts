@@ -3,8 +3,8 @@
  * an ordinary read at the connection's level. If that read finds nothing, `$` is resolved in the
  * same state, and the command waits until this replica has executed a slot that adds an entry.
  */
-import type { WorkShare } from '@rsl/client/internal';
 import type { ReadLevel } from '@rsl/core';
+import type { WorkShare } from '@rsl/core/internal';
 import { Args, stringOverheadBytes } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { Cursor } from '../encoding.ts';

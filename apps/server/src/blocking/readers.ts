@@ -3,7 +3,7 @@
  * Readers do not compete for entries, so they need neither an order nor replicated state.
  */
 import { type IndexKey, indexKeyOf } from '@rsl/bytes';
-import type { WorkLane } from '@rsl/client/internal';
+import type { WorkLane } from '@rsl/core/internal';
 
 export interface Reader {
   readonly keys: readonly string[];

@@ -5,8 +5,8 @@
  * canceled, it also proposes an *update*: a bundle with only a header.
  */
 import { randomInt } from 'node:crypto';
-import type { WorkLane } from '@rsl/client/internal';
 import { type Replica, isRslError } from '@rsl/core';
+import type { WorkLane } from '@rsl/core/internal';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../bundle/waiter-header.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';

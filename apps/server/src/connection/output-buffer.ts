@@ -1,6 +1,7 @@
 /** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
-import type { MemoryBudget, WorkLane } from '@rsl/client/internal';
+import type { MemoryBudget } from '@rsl/client/internal';
+import type { WorkLane } from '@rsl/core/internal';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';

@@ -10,7 +10,7 @@ import {
   type RslError,
   isRslError,
 } from '@rsl/core';
-import type { WorkLane, WorkShare } from '@rsl/client/internal';
+import type { WorkLane, WorkShare } from '@rsl/core/internal';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';

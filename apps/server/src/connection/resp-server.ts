@@ -1,8 +1,9 @@
 /** The TCP server for Redis clients. */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Logger, Membership, Replica } from '@rsl/core';
+import { shareOf, type WorkShare } from '@rsl/core/internal';
 import { listenError } from '@rsl/core/protocol';
-import { budgetOf, type MemoryBudget, shareOf, type WorkShare } from '@rsl/client/internal';
+import { budgetOf, type MemoryBudget } from '@rsl/client/internal';
 import type { Users } from '@rsl/client';
 import {
   type AcceptedConnection,

@@ -3,8 +3,8 @@
  * are answered. Consecutive writes form one run, as do consecutive reads, and any other command is
  * a run by itself. A *bundle* is the buffer that holds a run's encoded writes or reads.
  */
-import type { WorkShare } from '@rsl/client/internal';
 import type { ReadLevel } from '@rsl/core';
+import type { WorkShare } from '@rsl/core/internal';
 import { type Args, stringOverheadBytes } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
 import { type BundleWriter, commandLength } from '../bundle/bundle-writer.ts';

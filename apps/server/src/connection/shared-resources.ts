@@ -1,5 +1,6 @@
 /** What all connections of a server share. */
-import type { MemoryBudget, WorkLane } from '@rsl/client/internal';
+import type { MemoryBudget } from '@rsl/client/internal';
+import type { WorkLane } from '@rsl/core/internal';
 import type { Slab } from '../resp/slab.ts';
 import type { RetryQueue } from './retry-queue.ts';
 import type { ScriptSources } from './sent-scripts.ts';

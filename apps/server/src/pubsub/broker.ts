@@ -7,8 +7,9 @@
  * A *topic* is a channel or pattern. Its ID is one letter for its kind, followed by its name. Its
  * *weight* is the number of bytes that it counts toward the group's memory limit.
  */
-import type { MemoryAccount, MemoryBudget, WorkLane } from '@rsl/client/internal';
+import type { MemoryAccount, MemoryBudget } from '@rsl/client/internal';
 import { isRslError, type Replica } from '@rsl/core';
+import type { WorkLane } from '@rsl/core/internal';
 import type { ClientLimits } from '../client-limits.ts';
 import { globSteps, matchesGlob } from '../glob.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';

@@ -1,7 +1,7 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
-import type { WorkShare } from '@rsl/client/internal';
+import type { WorkShare } from '@rsl/core/internal';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { RslError, silentLogger } from '@rsl/core';
-import { MemoryBudget, WorkShare } from '@rsl/client/internal';
+import { MemoryBudget } from '@rsl/client/internal';
+import { WorkShare } from '@rsl/core/internal';
 import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
 import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { descriptorBudget } from '@rsl/transport-tcp';

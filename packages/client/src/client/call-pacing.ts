@@ -3,18 +3,18 @@
  * are sized, which pings measure, and the count of the calls that were refused because they waited
  * too long.
  */
-import type { CallWindow, LateCalls } from '@rsl/core/internal';
-import { pingIntervalMs, type Pong } from '../protocol/client-messages.ts';
+import type { SendGate } from '@rsl/core/internal';
+import {
+  type ClientRequest,
+  internalTimeoutMs,
+  pingIntervalMs,
+  type Pong,
+} from '../protocol/client-messages.ts';
 
-/** The calls that share one window. */
-export interface PacedCalls {
-  readonly window: CallWindow;
-  readonly lateCalls: LateCalls;
-  /** A burst starts with this many calls, and `startCallsPerMs` for the round trip. */
-  readonly startCalls: number;
+interface PingSender {
+  nextNumber(): number;
+  send(request: ClientRequest): boolean;
 }
-
-const startCallsPerMs = 8;
 
 export class CallPacing {
   /** The refused calls that the next ping reports to the replica, for its metric and its alarm. */
@@ -23,33 +23,39 @@ export class CallPacing {
   pingNumber: number | undefined;
   /** When that ping was sent, or else when the wait for the next one began. */
   #pingSinceMs: number | undefined;
-  readonly #paced: readonly PacedCalls[];
+  readonly #gates: readonly SendGate[];
+  readonly #sender: PingSender;
   /** The latest and the shortest round trip to the replica, on the current connection. */
   #pingMs = 0;
   shortestPingMs = 0;
   /** The shortest round trip that the replica has reported. Slow commands lengthen the others. */
   #shortestReplicaMs = 0;
 
-  constructor(paced: readonly PacedCalls[]) {
-    this.#paced = paced;
+  constructor(gates: readonly SendGate[], sender: PingSender) {
+    this.#gates = gates;
+    this.#sender = sender;
   }
 
   onConnected(handshakeMs: number, replicaRoundTripMs: number): void {
     this.pingNumber = this.#pingSinceMs = undefined;
     this.#pingMs = this.shortestPingMs = handshakeMs;
     this.#shortestReplicaMs = Infinity;
-    for (const { window } of this.#paced) window.endBurst();
+    for (const gate of this.#gates) gate.endBurst();
     this.#setRoundTrip(replicaRoundTripMs);
   }
 
-  /** Call on every tick. `send` returns the ping's request number. */
-  pingIfDue(isAwaitingResponse: boolean, nowMs: number, send: () => number): void {
+  /** Call on every tick. */
+  pingIfDue(isAwaitingResponse: boolean, nowMs: number): void {
     if (this.pingNumber !== undefined) return;
     const isNeeded = isAwaitingResponse || this.unreportedCount > 0;
     this.#pingSinceMs = isNeeded ? (this.#pingSinceMs ?? nowMs) : undefined;
     if (nowMs - (this.#pingSinceMs ?? nowMs) < pingIntervalMs) return;
-    this.pingNumber = send();
+    const number = (this.pingNumber = this.#sender.nextNumber());
     this.#pingSinceMs = nowMs;
+    const body = { what: 'ping', refusedCount: this.unreportedCount } as const;
+    const request = { number, body, timeoutMs: internalTimeoutMs, bytes: new Uint8Array(0) };
+    // If the send queue is full, the ping counts as unanswered, as the replica is not reading.
+    if (this.#sender.send({ kind: 'request', ...request })) this.unreportedCount = 0;
   }
 
   onPong({ isAnswering, roundTripMs, wasHeld }: Pong, nowMs: number): void {
@@ -58,15 +64,13 @@ export class CallPacing {
     this.#pingMs = wasHeld ? Math.min(this.#pingMs, tookMs) : tookMs;
     this.shortestPingMs = Math.min(this.shortestPingMs, tookMs);
     this.#setRoundTrip(roundTripMs);
-    if (isAnswering) for (const { lateCalls } of this.#paced) lateCalls.onAnswer();
+    if (isAnswering) for (const { lateCalls } of this.#gates) lateCalls.onAnswer();
   }
 
   #setRoundTrip(replicaRoundTripMs: number): void {
     this.#shortestReplicaMs = Math.min(this.#shortestReplicaMs, replicaRoundTripMs);
     const shortestMs = this.shortestPingMs + this.#shortestReplicaMs;
-    for (const { startCalls, window } of this.#paced) {
-      window.roundTripMs = this.#pingMs + replicaRoundTripMs;
-      window.startSize = startCalls + startCallsPerMs * shortestMs;
-    }
+    for (const gate of this.#gates)
+      gate.setRoundTrip(this.#pingMs + replicaRoundTripMs, shortestMs);
   }
 }

@@ -19,7 +19,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
     () => ++lastNumber,
     'tested',
   );
-  for (const { window } of queries.lanes) window.startSize = 100;
+  for (const gate of queries.gates) gate.setRoundTrip(0, 5);
   const outcomes: string[] = [];
   const add = (query: string, overrides: Partial<PendingQuery> = {}): void => {
     queries.checkSpace(1, query.length);

@@ -12,10 +12,8 @@ import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, type RslError, type Slot } from '@rsl/core';
 import {
   AbortListeners,
-  createClientWindow,
-  lateCallError,
-  LateCalls,
   publishSpan,
+  SendGate,
   spanChannel,
   type WaitingCall,
 } from '@rsl/core/internal';
@@ -28,7 +26,6 @@ import {
 } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse, requestIdOf } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
 import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
@@ -62,20 +59,17 @@ export interface SentBatch {
   readonly id: string | undefined;
 }
 
-interface Lane extends PacedCalls {
+interface Lane {
+  readonly gate: SendGate;
   sentCount: number;
 }
 
-const createLane = (): Lane => ({
-  window: createClientWindow(),
-  lateCalls: new LateCalls(),
-  startCalls: 60,
-  sentCount: 0,
-});
+const createLane = (): Lane => ({ gate: new SendGate(/* startCalls */ 60), sentCount: 0 });
 
 export class PendingQueries {
   /** Linearizable queries wait for a leader, and must not hold back the others meanwhile. */
-  readonly lanes = [createLane(), createLane()] as const;
+  readonly #lanes = [createLane(), createLane()] as const;
+  readonly gates = this.#lanes.map(({ gate }) => gate);
   readonly #group: string;
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
@@ -117,7 +111,7 @@ export class PendingQueries {
   /** Queues a query to be sent. Call `checkSpace` first. */
   add(query: PendingQuery): void {
     this.#aborts.add(query, query.signal);
-    if (this.#unsent.size === 0) for (const { lateCalls } of this.lanes) lateCalls.endOverload();
+    if (this.#unsent.size === 0) for (const { lateCalls } of this.gates) lateCalls.endOverload();
     this.count += 1;
     this.#pendingBytes += query.bytes.length;
     if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
@@ -138,31 +132,26 @@ export class PendingQueries {
   /** A query for a slot that may not exist yet has no lane, because it may wait for any time. */
   #laneOf(level: Consistency): Lane | undefined {
     if (typeof level === 'number' && level > this.seenThrough) return undefined;
-    return this.lanes[level === 'linearizable' ? 0 : 1];
+    return this.#lanes[level === 'linearizable' ? 0 : 1];
   }
 
   #pollRoom(level: Consistency, unsent: ReadonlySet<PendingQuery>, nowMs: number): number {
     const lane = this.#laneOf(level);
     if (lane === undefined) return Infinity;
-    const { deadlineMs } = unsent.values().next().value as PendingQuery;
-    return Math.ceil(lane.window.pollRoom(lane.sentCount, deadlineMs - nowMs, nowMs));
+    return lane.gate.pollRoom(lane.sentCount, unsent.values().next().value as PendingQuery, nowMs);
   }
 
   /** Refuses the unsent queries that are late, and returns their number. Call on every tick. */
   refuseLate(nowMs: number): number {
-    const late: PendingQuery[] = [];
-    for (const lane of this.lanes) {
-      const { lateCalls, window } = lane;
-      if (this.#unsent.size === 0) window.endBurst();
-      if (!lateCalls.tryBeginCheck(nowMs, this.count, window.roundTripMs)) continue;
-      for (const [level, unsent] of this.#unsent)
-        if (this.#laneOf(level) === lane)
-          for (const query of unsent) if (lateCalls.pollRefusal(query)) late.push(query);
+    const count = this.#unsent.size === 0 ? 0 : this.count;
+    const fail = (query: PendingQuery, error: RslError): void => this.#fail(query, error);
+    let refusedCount = 0;
+    for (const lane of this.#lanes) {
+      const list = (): PendingQuery[] =>
+        [...this.#unsent].flatMap(([level, all]) => (this.#laneOf(level) === lane ? [...all] : []));
+      refusedCount += lane.gate.refuseLate({ count, list, fail }, nowMs);
     }
-    if (late.length === 0) return 0;
-    const error = lateCallError();
-    for (const query of late) this.#fail(query, error);
-    return late.length;
+    return refusedCount;
   }
 
   /** Sends the first queries of `unsent` in one request. Returns false if `send` does. */
@@ -208,9 +197,8 @@ export class PendingQueries {
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
     // A replica answers slow queries singly.
-    batch.lane?.window.onAnswered(count, nowMs, count > 1 ? 0 : undefined);
-    batch.lane?.lateCalls.onAnswer();
-    if (batch.lane !== undefined) batch.lane.lateCalls.sentCount += count;
+    batch.lane?.gate.onAnswered(count, nowMs, count > 1 ? 0 : undefined);
+    if (batch.lane !== undefined) batch.lane.gate.lateCalls.sentCount += count;
     if (count < batch.queries.length)
       this.#requestQueriesMax = Math.max(1, count, batch.queries.length >> 1);
     else if (count >= this.#requestQueriesMax)
@@ -238,8 +226,8 @@ export class PendingQueries {
       this.#requeue(batch, /* from */ 0);
       return true;
     }
-    batch.lane?.lateCalls.onAnswer();
-    if (isLateCall(error)) batch.lane?.window.onRefused(batch.pendingCount, nowMs);
+    if (isLateCall(error)) batch.lane?.gate.onRefused(batch.pendingCount, nowMs);
+    else batch.lane?.gate.lateCalls.onAnswer();
     const failure = fromWireError(error);
     for (const query of batch.queries) this.#fail(query, failure);
     return false;

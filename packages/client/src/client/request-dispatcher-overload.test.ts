@@ -11,7 +11,7 @@ import {
   takeCommands,
 } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { checkSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
-import { lateCallError } from '@rsl/core/internal';
+import { lateCallError } from '@rsl/core/src/proposals/late-calls.ts';
 import { expect, test } from 'vitest';
 import type { Pong } from '../protocol/client-messages.ts';
 import { toWireError } from '../protocol/wire-error.ts';

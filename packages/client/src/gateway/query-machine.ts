@@ -1,10 +1,10 @@
 /** The part of a state machine that answers the queries and watches of clients. */
 import { isNativeError } from 'node:util/types';
 import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine } from '@rsl/core';
+import { workSliceMs } from '@rsl/core/internal';
 import { argumentOf, errorForLog, ExceptionLogLimit } from '@rsl/core/protocol';
 import type { MachineInstance, ResentQuery } from '@rsl/machine';
 import { checkQueryResult } from '../protocol/query-batch.ts';
-import { workSliceMs } from './budgets/work-share.ts';
 
 /** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &

@@ -7,6 +7,7 @@ import {
   type Replica,
   type ReplicaStatus,
 } from '@rsl/core';
+import { checkNoDuplicateCore, shareOf, systemRandom, type WorkLane } from '@rsl/core/internal';
 import {
   checkOptionNames,
   type ClientConnection,
@@ -15,7 +16,6 @@ import {
   resolveLogger,
   systemClock,
 } from '@rsl/core/protocol';
-import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
   connectionLimitsOf,
   type LeaderHint,
@@ -26,7 +26,6 @@ import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import type { Administer } from './admin-requests.ts';
 import { budgetOf } from './budgets/memory-budget.ts';
-import { shareOf, type WorkLane } from './budgets/work-share.ts';
 import { GatewayConnection, gatewayTickMs } from './connection/gateway-connection.ts';
 import { Queries, type QueryMachine } from './query-machine.ts';
 import { watchHubOf } from './watches/watch-hub.ts';

@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { silentLogger } from '@rsl/core';
 import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { shareOf } from '@rsl/core/internal';
 import { clock, wait } from '@rsl/fixtures/core/cluster.ts';
 import { machineCodec } from '@rsl/machine';
 import { expect, test } from 'vitest';
@@ -13,7 +14,6 @@ import { MemoryBudget } from '../../src/gateway/budgets/memory-budget.ts';
 import { encodeQueries } from '../../src/protocol/query-batch.ts';
 import { Queries } from '../../src/gateway/query-machine.ts';
 import { watchHubOf } from '../../src/gateway/watches/watch-hub.ts';
-import { shareOf } from '../../src/gateway/budgets/work-share.ts';
 import { evaluations, WatchedGroup } from '../watch-fixture.ts';
 
 // Compiled code is on the heap too, and V8 creates and drops it at times that vary between runs.

@@ -7,6 +7,7 @@ import {
   silentLogger,
 } from '@rsl/core';
 import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { WorkShare } from '@rsl/core/internal';
 import { expect, test } from 'vitest';
 import { AccessControl } from '../../src/gateway/access/access-control.ts';
 import {
@@ -16,7 +17,6 @@ import {
 } from '../../src/protocol/client-messages.ts';
 import { GatewayConnection } from '../../src/gateway/connection/gateway-connection.ts';
 import { MemoryBudget } from '../../src/gateway/budgets/memory-budget.ts';
-import { WorkShare } from '../../src/gateway/budgets/work-share.ts';
 
 const MiB = 1024 * 1024;
 

@@ -1,8 +1,8 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
 import { silentLogger } from '@rsl/core';
+import { shareOf } from '@rsl/core/internal';
 import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { expect, test, vi } from 'vitest';
-import { shareOf } from '../../src/gateway/budgets/work-share.ts';
 import { Consumer, evaluations, limitMemory, WatchedGroup } from '../watch-fixture.ts';
 
 test('new watches leave room for the results of running ones to grow', async () => {

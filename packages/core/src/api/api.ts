@@ -10,6 +10,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict } from './health.ts';
+import type { ReplicaInternals } from './replica-internals.ts';
 import type { RelayLoad, RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 import type { PeerReport, ReplicaStatus } from './replica-status.ts';
 import type { SkipProgress, SkipSlotOptions } from './skips.ts';
@@ -233,6 +234,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   extends EventEmitter<ReplicaEvents>,
     ElectionControls {
   readonly id: ReplicaId;
+  /** For the other `@rsl` packages only. An object that wraps a replica must pass it on. */
+  readonly internals: ReplicaInternals;
   /** The limits in effect, including defaults. */
   readonly limits: Limits;
   /**

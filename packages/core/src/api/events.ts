@@ -5,7 +5,7 @@
 import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm } from '../ports/alarm.ts';
 import type { ReplicaEvents } from './api.ts';
-import type { ReportEvent } from './report-channel.ts';
+import type { ReportEvent } from './replica-internals.ts';
 import { errorForLog } from '../errors/error-for-log.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';

@@ -1,5 +1,5 @@
 /** The arguments and results of `SessionRelay`, through which a gateway serves remote clients. */
-import type { RslError } from '../errors/errors.ts';
+import type { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Role } from '../ports/client-transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
@@ -32,10 +32,10 @@ export interface RelayOptions {
    */
   readonly isResent?: boolean;
   /**
-   * Is asked before each call is validated, because that can take long. If it returns true, the
-   * call is refused with RSL_OVERLOADED.
+   * Is asked before each call is validated, because that can take long. If it returns an error, the
+   * call is refused with it.
    */
-  readonly isLate?: () => boolean;
+  readonly refuseIfLate?: () => RslError | undefined;
   /**
    * Command `i` is a multicall, and its call number `call`, counted from 0, was refused or has
    * thrown. Called before the command's outcome is reported. That outcome may come from another
@@ -53,8 +53,8 @@ export interface RelayLoad {
   /** How long these commands take to execute, judging by this replica's recent slots. */
   executionMsOf(commands: { readonly bytes: Uint8Array; readonly offsets: Uint32Array }): number;
   /**
-   * Counts calls that the gateway or a client has refused because they waited too long. They appear
-   * in the counter `callsRefused`, and can raise the alarm `overloaded`.
+   * Counts calls that the gateway or a client has refused for overload: with `error`, or else as
+   * late. They appear in the counter `callsRefused`, and can raise the alarm `overloaded`.
    */
-  onLateCalls(count: number): void;
+  onRefused(count: number, error?: OverloadedError): void;
 }

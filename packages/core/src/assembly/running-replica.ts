@@ -23,7 +23,6 @@ import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
-import { lateCallError } from '../proposals/late-calls.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
 import { encodeControl } from '../sessions/control.ts';
@@ -32,13 +31,15 @@ import { decodeValue, streamExecutedSlots } from '../application/executed-stream
 import type { Engine } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { checkNotExecuted } from '../application/restore.ts';
-import { LocalSession } from '../application/local-session.ts';
-import { QueryPacer } from '../application/query-pacer.ts';
-import { LocalSessionRelay } from '../application/session-relay.ts';
+import { LocalSession } from '../calls/sessions/local-session.ts';
+import type { FrontDesk } from '../calls/front-desk.ts';
+import { shareOf } from '../calls/work-share.ts';
+import { LocalQueries } from '../calls/reads/local-queries.ts';
+import { LocalSessionRelay } from '../calls/sessions/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
 import { alwaysFitsBytes, type Limits } from '../limits.ts';
-import type { MulticallTarget } from '../api/multicall-target.ts';
+import type { ReplicaInternals } from '../api/replica-internals.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
   callOptionNames,
@@ -89,7 +90,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaParts, ResolvedOptio
   readonly source: DiagnosticSource;
 }
 
-export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, MulticallTarget {
+export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R> {
   readonly coreModuleUrl = coreModuleUrl; // Used to detect a second installed copy of @rsl/core.
   readonly id: number;
   readonly limits: Limits;
@@ -103,8 +104,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #votePayload: VotePayloadSender;
   readonly #streamEnds: StreamEndPacer;
   readonly relay: LocalSessionRelay; // Opens sessions and proposes commands on behalf of clients.
-  /** Not public. A machine from `defineMachine` runs the queries of local callers through it. */
-  readonly queryPacer: QueryPacer;
+  readonly internals: ReplicaInternals;
+  readonly #desk: FrontDesk;
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
@@ -114,20 +115,21 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#options = options;
     this.#context = context;
     const { application, codec } = context;
+    const desk = (this.#desk = application.desk);
     this.#clock = context.clock;
     this.#streamEnds = new StreamEndPacer(context.clock);
     this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
-      target: application,
+      target: desk,
       codec,
       clock: this.#clock,
       logger: context.logger,
       source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
-    this.queryPacer = new QueryPacer(this, application, this.#clock);
+    this.internals = this.#createInternals();
     this.#transferApi = new TransferApi(application, context.engine);
-    const throwIfClosed = (): void => application.throwIfClosed();
+    const throwIfClosed = (): void => this.#desk.refusals.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     codec.setCommandBytesMax?.(this.limits.commandBytesMax);
     // Defer the stop, because the engine may be in the middle of a turn.
@@ -139,18 +141,33 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       load: {
         roundTripMs: () => context.engine.roundTripMs,
         sinceLastResultMs: () => this.#clock.nowMs() - application.commands.executedAtMs,
-        executionMsOf: ({ bytes, offsets }) => application.costs.estimateAll(bytes, offsets),
-        onLateCalls: (count) => application.onRefused(count, lateCallError()),
+        executionMsOf: ({ bytes, offsets }) => desk.costs.estimateAll(bytes, offsets),
+        onRefused: desk.onRefused,
       },
-      heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
+      heapRefusalOf: (session, sequence) => desk.refusals.heapRefusalOf(session, sequence),
       sessionRefusal: (owner) => application.sessionRefusal(owner),
       commandBytesMax: () => this.#commandBytesMax,
     });
   }
 
-  /** Not public. A machine from `defineMachine` uses it to check that this replica runs it. */
-  get stateMachine(): unknown {
-    return this.#options.stateMachine;
+  #createInternals(): ReplicaInternals {
+    const queries = new LocalQueries(this, this.#desk, shareOf(this.#clock).queries);
+    return {
+      stateMachine: this.#options.stateMachine,
+      multicalls: {
+        proposals: this.#proposalApi,
+        singleCallsPerBurst,
+        afterBurst: (run) => realTimers.queueMicrotask(run),
+        multicallCapacity: () => this.#multicallCapacity(),
+        callShareOf: (kind) => this.#desk.costs.callMsOf(kind) / batchMsMax,
+        propose: (call, options) => this.propose(call as C, options),
+      },
+      reports: {
+        send: (to, text) => this.#sendReport(to, text),
+        listen: (listener) => void this.on('report', listener),
+      },
+      query: (level, options, query) => queries.run(level, options, query),
+    };
   }
 
   propose(command: C, options?: ProposeOptions): Promise<R> {
@@ -165,30 +182,15 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  get proposals(): MulticallTarget['proposals'] {
-    return this.#proposalApi;
-  }
-
-  get singleCallsPerBurst(): number {
-    return singleCallsPerBurst;
-  }
-
-  afterBurst(run: () => void): void {
-    realTimers.queueMicrotask(run);
-  }
-
-  multicallCapacity(): { readonly calls: number; readonly bytes: number } {
-    const { commands, freeWeight, pending } = this.#context.application;
+  #multicallCapacity(): { readonly calls: number; readonly bytes: number } {
+    const { commands } = this.#desk;
+    const { pending } = commands;
     // Every replica can handle `alwaysFitsBytes`, so a queued multicall stays valid even if the
     // group's size limit is lowered. A multicall cannot be split, so also keep it within the bytes
     // that the heaps allow in flight.
     const bytes = Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, commands.window.bytesMax));
     const roomBytes = Math.min(this.#commandBytesMax, this.limits.pendingBytesMax - pending.bytes);
-    return { calls: Math.max(0, freeWeight), bytes: bytes <= roomBytes ? bytes : 0 };
-  }
-
-  callShareOf(kind: number): number {
-    return this.#context.application.costs.callMsOf(kind) / batchMsMax;
+    return { calls: Math.max(0, pending.freeWeight), bytes: bytes <= roomBytes ? bytes : 0 };
   }
 
   /** The size of the largest command that both this replica and its group accept. */
@@ -224,22 +226,14 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async #barrier(level: ReadLevel, options: CallOptions): Promise<Slot> {
     checkReadLevel(level);
     checkCallOptions(options);
-    const { application } = this.#context;
-    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    application.throwIfClosed();
-    application.throwIfDiverged();
-    if (level === 'local' && application.isReadable) return application.progress.executedThrough;
-    // A barrier at slot 0 waits only until the state is readable, as after a snapshot load.
-    if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
-    if (level === 'linearizable') return application.barrier(deadlineMs, options);
-    return application.barrierAtLeast(level.atLeast, deadlineMs, options);
+    return this.#desk.barrier(level, this.#proposalApi.computeDeadline(options.timeoutMs), options);
   }
 
   confirm(options: CallOptions = noOptions): Promise<void> | undefined {
-    const { application } = this.#context;
-    if (application.answers.isReleased(application.progress.stateThrough)) return undefined;
+    const { stateThrough } = this.#context.application.progress;
+    if (this.#desk.answers.isReleased(stateThrough)) return undefined;
     checkCallOptions(options);
-    return application.confirm(this.#proposalApi.computeDeadline(options.timeoutMs), options);
+    return this.#desk.confirm(this.#proposalApi.computeDeadline(options.timeoutMs), options);
   }
 
   get executedThrough(): Slot {
@@ -264,9 +258,9 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { membersMax } = this.limits;
     checkPeers('members', members, membersMax);
     checkInteger('members.length', members.length, 1, membersMax);
-    const { application, engine } = this.#context;
+    const { engine } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    application.throwIfClosed();
+    this.#desk.refusals.throwIfClosed();
     const { signal } = options;
     if (signal?.aborted) throw abortedError(signal.reason);
     const outcome = engine.call('createGroup', members, deadlineMs - this.#clock.nowMs());
@@ -307,7 +301,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
     checkMemberIds('without', without);
     const { application, engine } = this.#context;
-    application.throwIfClosed();
+    this.#desk.refusals.throwIfClosed();
     // The engine sees neither the recorded outcomes nor how far a state on disk has got.
     const isAhead = slot > this.executedThrough && !application.progress.skippedSlots.has(slot);
     if (isAhead) checkNotExecuted([slot], application.progress);
@@ -317,7 +311,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async readSlot(slot: Slot): Promise<ExecutedSlot<C> | undefined> {
     checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
     const { decode, decodeMany = (bytes: Uint8Array) => [decode(bytes)] } = this.#decoders;
-    this.#context.application.throwIfClosed();
+    this.#desk.refusals.throwIfClosed();
     const value = await this.#context.engine.call('readSlot', slot);
     return value && decodeValue(slot, value, decodeMany);
   }
@@ -355,20 +349,19 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#votePayload.set(payload);
   }
 
-  /** See `ReportChannel`. */
-  sendReport(to: ReplicaId, text?: string): void {
+  #sendReport(to: ReplicaId, text?: string): void {
     encodeText('report', text, reportBytesMax); // Checks the size.
     const kind = text === undefined ? 'report-request' : 'report-reply';
     this.#context.engine.call('sendReport', to, { kind, text }).catch(() => {});
   }
 
   async peerReports(): Promise<readonly PeerReport[]> {
-    this.#context.application.throwIfClosed();
+    this.#desk.refusals.throwIfClosed();
     return this.#context.engine.call('peerReports');
   }
 
   async checkHealth(): Promise<GroupHealth> {
-    this.#context.application.throwIfClosed();
+    this.#desk.refusals.throwIfClosed();
     return this.#context.engine.call('checkHealth');
   }
 
@@ -397,7 +390,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
-    const { commands, bytes } = application.pending;
+    const { count: commands, bytes } = this.#desk.commands.pending;
     const { effects = [], timers = [] } = this.#options.stateMachine.backlogs?.() ?? {};
     const status = engine.status();
     return {
@@ -412,7 +405,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       executedThrough,
       timeMs,
       settings,
-      alarms: [...application.alarms, ...status.alarms],
+      alarms: [...application.alarms.active, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,
       effects,
@@ -459,12 +452,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const mayLead = state === 'leader' || (state === 'candidate' && ballot.proposer === this.id);
     if (mayLead && application.failure === undefined) {
       const handover = engine.call('transferBeforeClose');
-      application.beginClosing();
+      this.#desk.beginClosing();
       // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
       await handover.catch(() => {});
     }
     if (engine.status().state !== 'stopped') {
-      application.beginClosing();
+      this.#desk.beginClosing();
       await engine.call('prepareToClose').catch(() => {});
     }
     engine.stop();

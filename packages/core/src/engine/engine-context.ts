@@ -6,7 +6,7 @@ import { PeerTable } from './admission/peer-table.ts';
 import { ComponentList } from './component.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { GroupCommit } from './group-commit.ts';
-import { AlarmList } from './health/alarm-list.ts';
+import { AlarmList } from '../metrics/alarm-list.ts';
 import { WriteMonitor } from './health/write-monitor.ts';
 import { Inbox } from './inbox.ts';
 import { Lifecycle } from './lifecycle.ts';
@@ -38,7 +38,7 @@ export function createContext(options: LocalEngineOptions) {
     ...base,
     identity,
     all: new ComponentList(),
-    alarms: new AlarmList(logger, options.application.emit),
+    alarms: new AlarmList('engine', logger, options.application.emit),
     quiescence,
     appends,
     persist: createPersist(appends, lifecycle),

@@ -18,7 +18,7 @@ interface Cost {
 }
 
 /** A kind starts as if one call had taken this long, so its batches start small and then grow. */
-const initialMs = 5;
+export const initialCallMs = 5;
 /** Each time that commands execute for this long, the weight of earlier calls is halved. */
 const memoryMs = 20;
 /** Copying and sending this many bytes of results counts as at least a millisecond. */
@@ -42,7 +42,7 @@ export class CommandCosts {
 
   callMsOf(kind: number): number {
     const cost = this.#costs[kind];
-    return cost === undefined ? initialMs : cost.callMs; // With `?.`, V8 would box the number.
+    return cost === undefined ? initialCallMs : cost.callMs; // With `?.`, V8 would box the number.
   }
 
   /** Sets `estimatedMs` to the expected time of the command in the range [start, end). */
@@ -65,9 +65,9 @@ export class CommandCosts {
 
   readonly #count = (kind: number, calls: number): void => {
     const cost = (this.#costs[kind] ??= {
-      ms: initialMs,
+      ms: initialCallMs,
       calls: 1,
-      callMs: initialMs,
+      callMs: initialCallMs,
       newCalls: 0,
     });
     if (cost.newCalls === 0) this.#counted.push(cost);

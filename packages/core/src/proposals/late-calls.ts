@@ -9,12 +9,22 @@
  * until the queue is empty, calls that are no more patient are refused at once if half as many wait
  * ahead of them. Otherwise every retry would wait again, and outlast the overload by far.
  */
-import { OverloadedError } from '../errors/errors.ts';
+import { OverloadedError, type RslError } from '../errors/errors.ts';
 
 export interface WaitingCall {
   readonly deadlineMs: number;
   /** Undefined until a check finds the call waiting, and whenever it is queued again. */
   wait?: Wait | undefined;
+}
+
+/** The calls of one queue that have not been sent or started. */
+export interface WaitingCalls<Call extends WaitingCall> {
+  readonly count: number;
+  /** Returns a copy, oldest first. */
+  list(): readonly Call[];
+  /** For how many calls an element stands. Defaults to 1. */
+  weightOf?(call: Call): number;
+  fail(call: Call, error: RslError): void;
 }
 
 interface Wait {
@@ -33,6 +43,9 @@ interface QueueLimit {
 
 /** A check visits every waiting call, so checks become less frequent as the queue grows. */
 const checkedCallsPerMs = 1_000;
+
+/** Under overload, a stack trace for each refusal would take much of the time. */
+let sharedError: RslError | undefined;
 
 export class LateCalls {
   /** The number of calls that have left the queue to be executed. The queue's owner counts them. */
@@ -55,8 +68,37 @@ export class LateCalls {
     this.#limit = undefined;
   }
 
-  /** Call on every tick. If this returns true, call `pollRefusal` for each waiting call in turn. */
-  tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
+  /**
+   * Fails the late calls of `queue`, and returns their weight. Call it on every tick. A call is
+   * also late if the work in flight, `backlogMs`, would take half of its remaining time.
+   */
+  refuse<Call extends WaitingCall>(
+    queue: WaitingCalls<Call>,
+    nowMs: number,
+    roundTripMs = 0,
+    backlogMs = 0,
+  ): number {
+    if (!this.#tryBeginCheck(nowMs, queue.count, roundTripMs)) return 0;
+    let refusedWeight = 0;
+    let error: RslError | undefined;
+    for (const call of queue.list()) {
+      const weight = queue.weightOf?.(call) ?? 1;
+      if (weight === 0 || !this.#pollRefusal(call, weight, backlogMs)) continue;
+      refusedWeight += weight;
+      queue.fail(call, (error ??= lateCallError()));
+    }
+    return refusedWeight;
+  }
+
+  /**
+   * Returns the error for a call that has waited since `sinceMs`, if it is late. This is for a
+   * client's calls on their way into a replica, whose number the client's window has bounded.
+   */
+  static refusalOf(sinceMs: number, deadlineMs: number, nowMs: number): RslError | undefined {
+    return isLate(sinceMs, deadlineMs, nowMs) ? (sharedError ??= lateCallError()) : undefined;
+  }
+
+  #tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
     if (!this.#hasNewAnswer || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs)
       return false;
     this.#hasNewAnswer = false;
@@ -68,11 +110,7 @@ export class LateCalls {
     return waitingCount > 0;
   }
 
-  /**
-   * Returns true if the call must be refused. It may stand for `count` calls. It is also late
-   * if the work in flight, `backlogMs`, would take half of its remaining time.
-   */
-  pollRefusal(call: WaitingCall, count = 1, backlogMs = 0): boolean {
+  #pollRefusal(call: WaitingCall, count: number, backlogMs: number): boolean {
     const { deadlineMs } = call;
     const nowMs = this.#checkedAtMs;
     const isHopeless = deadlineMs - nowMs <= 2 * backlogMs;
@@ -100,12 +138,7 @@ export class LateCalls {
 }
 
 /** True if a call that has waited since `sinceMs` has used half of the time that it can spare. */
-export function isLate(
-  sinceMs: number,
-  deadlineMs: number,
-  nowMs: number,
-  roundTripMs = 0,
-): boolean {
+function isLate(sinceMs: number, deadlineMs: number, nowMs: number, roundTripMs = 0): boolean {
   const timeMs = deadlineMs - sinceMs;
   return nowMs >= deadlineMs || nowMs - sinceMs > Math.max(timeMs - roundTripMs, timeMs / 2) / 2;
 }

@@ -1,67 +1,58 @@
 /**
  * Chooses how many calls a remote client puts into a *multicall*, a command that holds many calls.
- * A replica cannot split a multicall, so it must neither take long nor have large results.
+ * A replica cannot split a multicall, so it must neither take long nor have large results. The
+ * client times nothing: each frame of results states what the replica's `CommandCosts` expects.
  */
-import type { ResultListener } from '../api/api.ts';
-import type { Multicall } from '../api/multicall-target.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { ForEachCall } from './command-costs.ts';
+import { batchMsMax } from '../codec/sub-batch.ts';
+import { type ForEachCall, initialCallMs } from './command-costs.ts';
+import type { PendingCommands } from './pending-commands.ts';
 
-/** A multicall holds this many calls of a kind that is not yet known to be fast. */
-const initialCalls = 16;
-const multicallMs = 50;
 const multicallResultBytes = 256 * 1024;
+/** Single commands that take less time than this together are not worth decoding. */
+const notableMs = 1;
 
-interface KindRecord {
-  finishedCalls: number;
-  /** The least time per finished call during any multicall. No call takes longer on average. */
-  callMsMax: number;
-  /** The average size of a result in the last multicall. */
-  resultBytes: number;
+export interface ResultsCost {
+  readonly executionMs: number;
+  readonly resultBytes: number;
 }
 
 export class MulticallSizer {
-  readonly #clock: Clock;
   readonly #forEachCall: ForEachCall | undefined;
   /** By kind. */
-  readonly #records: (KindRecord | undefined)[] = [];
+  readonly #shares: (number | undefined)[] = [];
 
-  constructor(clock: Clock, forEachCall: ForEachCall | undefined) {
-    this.#clock = clock;
+  constructor(forEachCall: ForEachCall | undefined) {
     this.#forEachCall = forEachCall;
   }
 
   /** See `MulticallTarget.callShareOf`. */
   callShareOf(kind: number): number {
-    const { callMsMax = Infinity, resultBytes = 0 } = this.#records[kind] ?? {};
-    const timeShare = Math.min(1 / initialCalls, callMsMax / multicallMs);
-    return Math.max(timeShare, resultBytes / multicallResultBytes);
+    return this.#shares[kind] ?? initialCallMs / batchMsMax;
   }
 
-  /** Returns the listener for a multicall that is about to be sent. */
-  observe(command: Uint8Array, multicall: Multicall): ResultListener {
-    const weight = multicall.pendingCount;
-    const startMs = this.#clock.nowMs();
-    const parts = new Map<KindRecord, { readonly finishedBefore: number; calls: number }>();
-    this.#forEachCall?.(command, 0, command.length, (kind, calls) => {
-      this.#records[kind] ??= { finishedCalls: 0, callMsMax: Infinity, resultBytes: 0 };
-      const record = this.#records[kind];
-      const part = parts.get(record);
-      if (part === undefined) parts.set(record, { finishedBefore: record.finishedCalls, calls });
-      else part.calls += calls;
-    });
-    const result = (i: number, bytes: Uint8Array): void => {
-      // Calls that were given up may not have executed, and would make the others look faster.
-      if (multicall.pendingCount < weight) parts.clear();
-      const tookMs = this.#clock.nowMs() - startMs;
-      for (const [record, { calls, finishedBefore }] of parts) {
-        record.finishedCalls += calls;
-        const callMs = tookMs / (record.finishedCalls - finishedBefore);
-        record.callMsMax = Math.min(record.callMsMax, callMs);
-        record.resultBytes = bytes.length / weight;
-      }
-      multicall.result(i, bytes);
+  /** Call before resolving the commands [first, first + count), which have had this cost. */
+  onResults(pending: PendingCommands, first: number, count: number, cost: ResultsCost): void {
+    const forEachCall = this.#forEachCall;
+    // Of several frames that a replica sends together, only the first states a time.
+    if (forEachCall === undefined || cost.executionMs === 0) return;
+    const { ring } = pending;
+    const last = first + count - 1;
+    const hasMulticall = pending.isPending(last) && ring.callOf(last).multicall !== undefined;
+    if (!hasMulticall && cost.executionMs < notableMs) return;
+    const callsByKind = new Map<number, number>();
+    let total = 0;
+    const add = (kind: number, calls: number): void => {
+      callsByKind.set(kind, (callsByKind.get(kind) ?? 0) + calls);
+      total += calls;
     };
-    return { result, error: (i, error) => multicall.error(i, error) };
+    for (let s = first; s <= last; s += 1) {
+      if (!pending.isPending(s)) continue;
+      const command = ring.commandAt(s);
+      forEachCall(command, 0, command.length, add);
+    }
+    const bytesShare = cost.resultBytes / total / multicallResultBytes;
+    // Any one kind may have taken all of the time.
+    for (const [kind, calls] of callsByKind)
+      this.#shares[kind] = Math.max(cost.executionMs / calls / batchMsMax, bytesShare);
   }
 }

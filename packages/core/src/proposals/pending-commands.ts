@@ -12,7 +12,7 @@ import type { Multicall } from '../api/multicall-target.ts';
 import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { commandCountOf, isPacked } from './command-list.ts';
-import { lateCallError } from './late-calls.ts';
+import type { WaitingCalls } from './late-calls.ts';
 import { type Call, controlMarker, ProposalRing, type ProposalTag } from './proposal-ring.ts';
 import { type Source, Turns } from './turns.ts';
 
@@ -208,12 +208,18 @@ export class PendingCommands {
     return s;
   }
 
-  /** Returns the queued commands of `source`, in order. */
-  listQueued({ firstQueued, queuedCount }: Source): number[] {
-    const sequences = queuedCount === 0 ? [] : [firstQueued];
-    for (let s = firstQueued; sequences.length < queuedCount; )
-      sequences.push((s = this.#nextQueuedOfSource(s)));
-    return sequences;
+  /** Returns the calls of `source` that have queued commands, in order. */
+  listQueuedCalls({ firstQueued, last, queuedCount }: Source): Call[] {
+    const calls: Call[] = [];
+    for (let s = firstQueued; queuedCount > 0; s = this.ring.nextOfSource(s)) {
+      if (this.isQueued(s)) {
+        const call = this.ring.callOf(s);
+        calls.push(call);
+        s = call.to - 1;
+      }
+      if (s === last) break;
+    }
+    return calls;
   }
 
   #readVersions(call: Call): void {
@@ -423,35 +429,25 @@ export class PendingCommands {
   }
 
   /**
-   * Fails the unsent commands of `source` that are late, and returns their weight. Call it on every
-   * tick. Urgent commands and the library's own cost next to nothing, and are never refused.
+   * Returns the calls of `source` that can be refused as late. The library's own commands cost next
+   * to nothing, and are never refused.
    */
-  refuseLate(
-    source: Source,
-    nowMs: number,
-    roundTripMs: number,
-    backlogMs = 0,
-    onRefused?: (call: Call) => void,
-  ): number {
-    const { lateCalls } = source;
-    if (source === this.turns.urgent) return 0;
-    if (!lateCalls.tryBeginCheck(nowMs, source.queuedCount, roundTripMs)) return 0;
-    let [weight, checkedBefore, isLate] = [0, 0, false];
-    let error: RslError | undefined;
-    for (const s of this.listQueued(source)) {
-      if (this.#stateOf(s) !== stateQueued) continue;
-      const call = this.ring.callOf(s);
-      if (s >= checkedBefore) {
-        checkedBefore = call.to;
-        const count = call.to - s + call.extraWeight;
-        isLate = call.session !== controlMarker && lateCalls.pollRefusal(call, count, backlogMs);
-        if (isLate) onRefused?.(call);
-      }
-      if (!isLate) continue;
-      weight += 1 + call.extraWeight;
-      this.#fail(s, (error ??= lateCallError()));
-    }
-    return weight;
+  unsentCallsOf(source: Source, onRefused?: (call: Call) => void): WaitingCalls<Call> {
+    const countUnsent = ({ from, to }: Call): number => {
+      let count = 0;
+      for (let s = from; s < to; s += 1) if (this.#stateOf(s) === stateQueued) count += 1;
+      return count;
+    };
+    return {
+      count: source.queuedCount,
+      list: () => this.listQueuedCalls(source).filter(({ session }) => session !== controlMarker),
+      weightOf: (call) => countUnsent(call) * (1 + call.extraWeight),
+      fail: (call, error) => {
+        onRefused?.(call);
+        for (let s = call.from; s < call.to; s += 1)
+          if (this.#stateOf(s) === stateQueued) this.#fail(s, error);
+      },
+    };
   }
 
   /** Fails a command whose signal has aborted, or only the given `call` of a multicall. */

@@ -237,9 +237,10 @@ export class ProposalQueue {
     if (pending.queuedCount === 0 || !hasNewAnswer) return 0;
     let weight = 0;
     for (const source of pending.turns.listWaiting()) {
+      if (source === pending.turns.urgent) continue;
+      const calls = pending.unsentCallsOf(source, this.#renewSessionOf);
       source.lateCalls.onAnswer();
-      const { executionMs, roundTripMs } = window;
-      weight += pending.refuseLate(source, nowMs, roundTripMs, executionMs, this.#renewSessionOf);
+      weight += source.lateCalls.refuse(calls, nowMs, window.roundTripMs, window.executionMs);
     }
     return weight;
   }

@@ -13,7 +13,7 @@ import { decodeControl, encodeControl } from '../sessions/control.ts';
 import type { SessionKey } from '../sessions/session-key.ts';
 import type { SessionState } from '../sessions/session-state.ts';
 import type { PendingCommands } from './pending-commands.ts';
-import { controlMarker, type ProposalTag } from './proposal-ring.ts';
+import { type Call, controlMarker, type ProposalTag } from './proposal-ring.ts';
 
 export interface SessionRenewerOptions {
   readonly self: ReplicaId;
@@ -57,12 +57,11 @@ export class SessionRenewer {
     const { ring } = pending;
     if (pending.queuedCount === 0 && this.due.size > 0) this.due.clear();
     let previous: ProposalTag['session'];
-    for (const s of pending.queuedCount === 0 ? [] : this.#listWaiting()) {
-      const { session } = ring.callOf(s);
+    for (const { from, session } of pending.queuedCount === 0 ? [] : this.#listWaiting()) {
       if (session === previous && session !== controlMarker) continue;
       previous = session;
       const found = this.#find(
-        session === controlMarker ? keptAliveBy(ring.commandAt(s)) : session,
+        session === controlMarker ? keptAliveBy(ring.commandAt(from)) : session,
       );
       if (found === undefined) continue;
       const periodMs = found.ttlMs / renewalsPerTtl;
@@ -72,10 +71,10 @@ export class SessionRenewer {
     this.#checkedBefore = pending.nextSequence;
   }
 
-  #listWaiting(): number[] {
+  #listWaiting(): Call[] {
     const pending = this.#pending;
-    const queued = pending.turns.listWaiting().flatMap((source) => pending.listQueued(source));
-    return queued.filter((sequence) => sequence < this.#checkedBefore);
+    const queued = pending.turns.listWaiting().flatMap((source) => pending.listQueuedCalls(source));
+    return queued.filter(({ from }) => from < this.#checkedBefore);
   }
 
   #find(key: SessionKey | undefined): SessionState | undefined {

@@ -15,14 +15,14 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
-import { CallWindow } from './call-window.ts';
-import { commandAt, commandSizesOf } from './command-list.ts';
-import { canShareDeadline, type LateCalls } from './late-calls.ts';
+import { commandSizesOf } from './command-list.ts';
+import { canShareDeadline } from './late-calls.ts';
 import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { ProposalApi, type ProposalSink } from './proposal-api.ts';
 import type { ProposalTag } from './proposal-ring.ts';
 import { rawCodec } from './raw-codec.ts';
+import { SendGate } from './send-gate.ts';
 import { SubBatchPacker } from './sub-batch-packer.ts';
 
 type QueueLimits = Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
@@ -42,18 +42,22 @@ interface SessionSenderHooks {
   onQueued(): void;
 }
 
-/** The window of a remote client's commands, or of its queries. Its unit is a call. */
-export const createClientWindow = (): CallWindow => new CallWindow({ sizeMin: 4, queueMsMax: 250 });
+/** A frame with the results of consecutive commands. */
+interface ResultsFrame {
+  readonly results: PackedCommands;
+  /** Replaces the first result, if that has arrived in pieces. */
+  readonly joined: Uint8Array | undefined;
+  /** How long the replica expects these commands to take. */
+  readonly executionMs: number;
+  readonly nowMs: number;
+}
 
 export class SessionSender<C, R> implements ProposalSink {
   /** Accepts the calls of the client's user, exactly as on a replica. */
   readonly api: ProposalApi<C, R>;
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
-  readonly window = createClientWindow();
-  /** A burst starts small, because other clients wait behind its commands if those are slow. */
-  readonly startCalls = 12;
-  readonly lateCalls: LateCalls;
+  readonly gate: SendGate;
   readonly #source: DiagnosticSource;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
@@ -73,12 +77,12 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#hooks = hooks;
     this.#replicaLimits = limits;
     this.pending = new PendingCommands({ limits });
-    this.lateCalls = this.pending.turns.own.lateCalls;
+    this.gate = new SendGate(/* startCalls */ 12, this.pending.turns.own.lateCalls);
     // The origin and the run ID identify a replica, so a client has neither.
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = (this.#source = { group, replica: undefined });
     this.api = new ProposalApi({ target: this, codec, clock, logger, source });
-    this.#sizer = new MulticallSizer(clock, codec.forEachCall?.bind(codec));
+    this.#sizer = new MulticallSizer(codec.forEachCall?.bind(codec));
     this.multicallTarget = {
       proposals: this.api,
       // Nothing is sent before the event loop's next pass, so a burst lasts until then.
@@ -122,8 +126,7 @@ export class SessionSender<C, R> implements ProposalSink {
     const bytesMax = Math.min(this.#commandBytesMax, this.#replicaLimits.commandBytesMax);
     if (largest > bytesMax) throw commandTooLargeError(largest, bytesMax);
     const sessionTag = tag === undefined ? this.#tag : { ...tag, ...this.#tag };
-    const observed = tag?.multicall && this.#sizer.observe(commandAt(commands, 0), tag.multicall);
-    const first = this.pending.add(commands, bytes, observed ?? listener, deadlineMs, sessionTag);
+    const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
     this.#hooks.onQueued();
     return first;
   }
@@ -152,14 +155,13 @@ export class SessionSender<C, R> implements ProposalSink {
 
   /** Refuses the late commands, and returns how many calls they held. */
   refuseLate(nowMs: number): number {
-    const { pending, window } = this;
-    if (pending.queuedCount === 0) window.endBurst();
-    return pending.refuseLate(pending.turns.own, nowMs, window.roundTripMs);
+    const { gate, pending } = this;
+    return gate.refuseLate(pending.unsentCallsOf(pending.turns.own), nowMs);
   }
 
   /**
    * Encodes the next commands and marks them as sent. Call it only while there is a session. The
-   * client's last commands, before it closes, ignore `window`.
+   * client's last commands, before it closes, ignore `gate`.
    */
   takeSubBatch(
     commandsMax: number,
@@ -185,7 +187,18 @@ export class SessionSender<C, R> implements ProposalSink {
   }
 
   /** Resolves `count` consecutive commands. Skips those that are no longer pending. */
-  onResults(first: number, count: number, results: PackedCommands): void {
+  onResults(first: number, count: number, frame: ResultsFrame): void {
+    const { executionMs, joined, nowMs, results } = frame;
+    const { pending } = this;
+    const { sentWeight } = pending;
+    const resultBytes = (joined ?? results.bytes).length;
+    this.#sizer.onResults(pending, first, count, { executionMs, resultBytes });
+    if (joined !== undefined) pending.resolve(first, joined);
+    this.#resolveRange(first, count, results);
+    this.gate.onAnswered(Math.max(0, sentWeight - pending.sentWeight), nowMs, executionMs);
+  }
+
+  #resolveRange(first: number, count: number, results: PackedCommands): void {
     const { pending } = this;
     if (!spanChannel.hasSubscribers) return pending.resolveRange(first, count, results);
     // Publish a span before the results of each call, so that a subscriber can match the two.
@@ -208,10 +221,9 @@ export class SessionSender<C, R> implements ProposalSink {
 
   /** Returns how many commands the window has room for. Any room is enough for one multicall. */
   #pollRoom(nowMs: number): number {
-    const { pending, window } = this;
+    const { gate, pending } = this;
     const { firstQueued, ring, sentWeight } = pending;
-    const remainingMs = ring.callOf(firstQueued).deadlineMs - nowMs;
-    const room = Math.ceil(window.pollRoom(sentWeight, remainingMs, nowMs));
+    const room = gate.pollRoom(sentWeight, ring.callOf(firstQueued), nowMs);
     return room <= 0 ? 0 : Math.max(1, pending.countWithinWeight(firstQueued, room));
   }
 

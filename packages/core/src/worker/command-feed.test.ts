@@ -71,7 +71,8 @@ function createFixture(overrides: Partial<Limits> = {}) {
     staged,
     setLeader: (round: number) =>
       statusWriter.writeLeaderInfo({ ballot: ballot(round), isBlockedByFullLog: false }),
-    propose: (bytes: number) => application.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
+    propose: (bytes: number) =>
+      application.desk.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
     /** Drains the ring as the engine would, and describes each record. */
     drain: (): string[] => {
       const records: string[] = [];
@@ -173,7 +174,10 @@ test('completes a fragmented command even if nothing follows it', () => {
 
 test('combines concurrent reads into one and forwards its cancellation', async () => {
   const { application, feed, drain } = createFixture();
-  const reads = [application.barrier(1e9, {}), application.barrier(1e9, {})];
+  const reads = [
+    application.desk.barrier('linearizable', 1e9, {}),
+    application.desk.barrier('linearizable', 1e9, {}),
+  ];
   feed.pump();
   feed.cancelReads([1]);
   feed.pump();

@@ -1,7 +1,7 @@
 /** Violates the contracts of sessions and the session table. */
 import type { ResultListener, SessionRelay } from '../../src/api/api.ts';
 import type { ProposalApi } from '../../src/proposals/proposal-api.ts';
-import { LocalSession } from '../../src/application/local-session.ts';
+import { LocalSession } from '../../src/calls/sessions/local-session.ts';
 import { systemClock } from '../../src/system/system-clock.ts';
 import { SessionState } from '../../src/sessions/session-state.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';

@@ -1,5 +1,4 @@
 /** Tests what a replica offers to monitoring: peer reports and histograms. */
-import type { ReportChannel } from '@rsl/core/internal';
 import { bytesOf, clock, Cluster, clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
@@ -18,10 +17,10 @@ const reportOf = async (id: number) =>
 
 /** Has member 1 ask member 2 for a report, and resolves with what arrives. */
 function exchangeReport(text: string): Promise<unknown> {
-  const channelOf = (id: number) => cluster.replica(id) as unknown as ReportChannel;
-  channelOf(2).on('report', ({ from }) => channelOf(2).sendReport(from, text));
-  channelOf(1).sendReport(2);
-  return new Promise((resolve) => channelOf(1).on('report', resolve));
+  const channelOf = (id: number) => cluster.replica(id).internals.reports;
+  channelOf(2).listen(({ from }) => channelOf(2).send(from, text));
+  channelOf(1).send(2);
+  return new Promise((resolve) => channelOf(1).listen(resolve));
 }
 
 test('the largest report reaches the member that asks', async () => {

@@ -1,6 +1,6 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
 import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
-import { type PacedQueries, readConfirmed } from '@rsl/core/internal';
+import { readConfirmed } from '@rsl/core/internal';
 import { withArgument } from '@rsl/core/protocol';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
@@ -34,6 +34,9 @@ export interface ResentQuery {
   readonly reads?: ReadSet;
 }
 
+/** A replica, or a test's stand-in for one. */
+export type Reader = Pick<Replica, 'barrier' | 'confirm'> & Partial<Pick<Replica, 'internals'>>;
+
 export class QueryRunner {
   readonly #active: ActiveRelease;
   readonly #changes: MachineParts['changes'];
@@ -52,8 +55,8 @@ export class QueryRunner {
   }
 
   /** Returns one function per query. Each waits until the state of `replica` is recent enough. */
-  functionsFor(replica: Pick<Replica, 'barrier' | 'confirm'>): object {
-    const { queryPacer } = replica as { readonly queryPacer?: PacedQueries };
+  functionsFor(replica: Reader): object {
+    const { internals } = replica;
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
@@ -62,7 +65,7 @@ export class QueryRunner {
       const call = { name, args: copyValue(args, 'args') };
       // The caller gets a copy, so that it can neither change the state nor see it change.
       const run = () => this.#runQuery(call, (result) => copyValue(result, 'result'));
-      if (queryPacer !== undefined) return queryPacer.run(level, callOptions, run);
+      if (internals !== undefined) return internals.query(level, callOptions, run);
       await replica.barrier(level, callOptions);
       return level === 'local' ? run() : readConfirmed(replica, callOptions, run);
     };

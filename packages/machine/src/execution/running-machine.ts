@@ -20,7 +20,7 @@ import {
   type StateOwner,
   type StoredPosition,
 } from '@rsl/core';
-import { type MulticallTarget, proposeOptionNames } from '@rsl/core/internal';
+import { proposeOptionNames } from '@rsl/core/internal';
 import { checkOptionNames, coreModuleUrl } from '@rsl/core/protocol';
 import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
@@ -62,8 +62,11 @@ import { WorkItem } from '../work/work-item.ts';
 import { mapStack } from './command-errors.ts';
 import { CommandRunner } from './command-runner.ts';
 import { checkRepeatable, createInitialState, createObject, editState } from './initial-state.ts';
-import { QueryRunner, type ResentQuery } from './query-runner.ts';
+import { QueryRunner, type Reader, type ResentQuery } from './query-runner.ts';
 import { TransactionRunner } from './transaction-runner.ts';
+
+/** A replica, or anything else that proposes commands, such as a session. */
+type Proposer = Pick<Replica<Invocation, unknown>, 'propose'> & Partial<Pick<Replica, 'internals'>>;
 
 /** Decoding a larger slot can take longer than a heartbeat interval. */
 const slowSlotBytes = 128 * 1024;
@@ -170,15 +173,14 @@ export class RunningMachine implements StateMachine {
 
   // ---- commands
 
-  commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
+  commands(proposer: Proposer): object {
     if (typeof proposer !== 'object' || proposer === null)
       throw new InvalidOptionError('proposer', 'expected a replica or a session');
     const names = Object.keys(this.#active.own.definition.commands);
     // Calls are coalesced only if `proposer` is a replica, and not if it is a session.
-    if ('multicallCapacity' in proposer) {
-      const target = proposer as unknown as MulticallTarget;
+    const target = proposer.internals?.multicalls;
+    if (target !== undefined)
       return callsByName(names, new CallCoalescer(target, this.codec, this.#active).propose);
-    }
     return callsByName(names, (call, options) => {
       try {
         if (options !== undefined) checkOptionNames(options, proposeOptionNames);
@@ -315,11 +317,11 @@ export class RunningMachine implements StateMachine {
 
   // ---- queries
 
-  queries(replica: Pick<Replica, 'barrier' | 'confirm'>): object {
+  queries(replica: Reader): object {
     if (typeof replica !== 'object' || replica === null)
       throw new InvalidOptionError('replica', 'expected a replica');
     // Any other state machine may be a wrapper around this instance.
-    const running: unknown = Reflect.get(replica, 'stateMachine');
+    const running = replica.internals?.stateMachine;
     if (running instanceof RunningMachine && running !== this) throw otherInstanceError();
     return this.#queries.functionsFor(replica);
   }

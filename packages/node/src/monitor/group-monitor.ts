@@ -55,9 +55,9 @@ export class GroupMonitor {
 
   constructor(target: MonitorTarget) {
     this.#target = target;
-    this.#channel = target.replica as unknown as ReportChannel;
-    this.#channel.on('report', ({ from, text }) => {
-      if (text === undefined) return this.#channel.sendReport(from, JSON.stringify(this.#report()));
+    this.#channel = target.replica.internals.reports;
+    this.#channel.listen(({ from, text }) => {
+      if (text === undefined) return this.#channel.send(from, JSON.stringify(this.#report()));
       this.#store(from, parseReport(text));
       this.#onReport?.(from);
     });
@@ -121,7 +121,7 @@ export class GroupMonitor {
     await new Promise<void>((resolve) => {
       timer = setTimeout(resolve, Math.max(reportWaitMs, timeouts.electionMs));
       this.#onReport = (from) => awaited.delete(from) && awaited.size === 0 && resolve();
-      for (const id of awaited) this.#channel.sendReport(id);
+      for (const id of awaited) this.#channel.send(id);
     });
     clearTimeout(timer);
   }

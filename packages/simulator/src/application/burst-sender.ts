@@ -142,7 +142,7 @@ const localMulticallBytesMax = 512;
  * coalesces only large bursts, and only if commands may have 31 KiB, so both are scaled down.
  */
 export function localCommandsOf(instance: MachineInstance, replica: Replica): BurstCommands {
-  const real = replica as unknown as MulticallTarget;
+  const real = replica.internals.multicalls;
   const bytes = Math.min(localMulticallBytesMax, replica.limits.commandBytesMax);
   const target: MulticallTarget = {
     proposals: real.proposals,
@@ -155,5 +155,8 @@ export function localCommandsOf(instance: MachineInstance, replica: Replica): Bu
         await replica.propose(instance.codec.encodeCommand(call as Invocation), options),
       ),
   };
-  return instance.commands(target) as BurstCommands;
+  return instance.commands({
+    ...target,
+    internals: { ...replica.internals, multicalls: target },
+  }) as BurstCommands;
 }

@@ -1,5 +1,6 @@
 /** Checks that each mode really runs the code that it names, under the faults that concern it. */
-import { budgetOf, shareOf } from '@rsl/client/internal';
+import { budgetOf } from '@rsl/client/internal';
+import { shareOf } from '@rsl/core/internal';
 import { Simulation } from '@rsl/simulator/internal';
 import { expect, test, vi } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';

@@ -1,6 +1,6 @@
 /** The replica's end of one client's commands: proposes them in order, and returns the results. */
 import { isRslError, type RelayOptions, type RslError, sessionLimits } from '@rsl/core';
-import { decodeSubBatch, isLate, lateCallError, spanChannel } from '@rsl/core/internal';
+import { decodeSubBatch, LateCalls, spanChannel } from '@rsl/core/internal';
 import { frameError } from '@rsl/core/protocol';
 import { type ClientCommands, internalTimeoutMs } from '../../protocol/client-messages.ts';
 import { type Part, partAt } from './command-parts.ts';
@@ -17,7 +17,7 @@ type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number }
 
 type Session = NonNullable<SubBatch['header']['session']>;
 
-type PartOptions = Required<Pick<RelayOptions, 'isLate' | 'isResent' | 'timeoutMs'>>;
+type PartOptions = Required<Pick<RelayOptions, 'isResent' | 'refuseIfLate' | 'timeoutMs'>>;
 
 /** The heap that a pending part of a frame takes, and each command in it. */
 const partOverheadBytes = 2_560;
@@ -59,10 +59,13 @@ export class ConnectionCommands {
     if (isSessionUnknown) yield* this.#awaitGroup(this.#awaitSlot(session.slot));
     const deadlineMs = receivedAtMs + clampTimeout(message.timeoutMs);
     const { clock } = context.share.requests;
-    const isLateAt = (nowMs: number): boolean =>
-      isLate(Math.max(receivedAtMs, this.#resumedAtMs), deadlineMs, nowMs);
     const isResent = message.isResent === true;
-    const isLateNow = (): boolean => isLateAt(clock.nowMs());
+    const refuseIfLate = (weight = 1, nowMs = clock.nowMs()): RslError | undefined => {
+      const sinceMs = Math.max(receivedAtMs, this.#resumedAtMs);
+      const error = LateCalls.refusalOf(sinceMs, deadlineMs, nowMs);
+      if (error !== undefined) context.replica.relay.load.onRefused(weight);
+      return error;
+    };
     for (let from = 0; from < count; ) {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
@@ -71,9 +74,11 @@ export class ConnectionCommands {
       const part = partAt(commands, from, context.replica.relay);
       const nowMs = clock.nowMs();
       const timeoutMs = clampTimeout(Math.ceil(deadlineMs - nowMs));
-      from = isLateAt(nowMs)
-        ? this.#refusePart(session, from, part)
-        : this.#proposePart(commands, from, part, { isResent, isLate: isLateNow, timeoutMs });
+      const error = refuseIfLate(part.weight * (part.to - from), nowMs);
+      from =
+        error === undefined
+          ? this.#proposePart(commands, from, part, { isResent, refuseIfLate, timeoutMs })
+          : this.#refuse(session, from, part.to, error);
     }
   }
 
@@ -82,13 +87,10 @@ export class ConnectionCommands {
     yield until.then(() => void (this.#resumedAtMs = clock.nowMs()));
   }
 
-  /** Refuses a part that has waited too long. Returns the index of the next command. */
-  #refusePart(session: Session, from: number, { to, weight }: Part): number {
-    const { context, replies } = this.#client;
-    const error = lateCallError();
+  /** Refuses the commands [from, to), and returns `to`. */
+  #refuse(session: Session, from: number, to: number, error: unknown): number {
     for (let i = from; i < to; i += 1)
-      replies.sendFailure(session, session.firstSequence + i, error);
-    context.replica.relay.load.onLateCalls(weight * (to - from));
+      this.#client.replies.sendFailure(session, session.firstSequence + i, error);
     return to;
   }
 
@@ -104,7 +106,7 @@ export class ConnectionCommands {
     commands: SubBatch,
     from: number,
     { to, weight }: Part,
-    { isLate: isLateNow, isResent, timeoutMs }: PartOptions,
+    { isResent, refuseIfLate, timeoutMs }: PartOptions,
   ): number {
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
@@ -144,16 +146,14 @@ export class ConnectionCommands {
       checkSession(this.#client, range.session);
       load.account.checkAbandoned();
       const { role } = principal;
-      const options = { isLate: isLateNow, isResent, timeoutMs, role, onCallFailed };
+      const options = { isResent, refuseIfLate, timeoutMs, role, onCallFailed };
       relay.propose(range, part, results, options);
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }
     if (overload === undefined) return to;
     // The client will resend this part. Refuse the later ones too, or they would overtake it.
-    for (let i = to; i < header.count; i += 1)
-      replies.sendFailure(session, session.firstSequence + i, overload);
-    return header.count;
+    return this.#refuse(session, to, header.count, overload);
   }
 
   /** Charges for `count` commands. Returns the function to call when one of them has settled. */

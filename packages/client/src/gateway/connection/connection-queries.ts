@@ -5,7 +5,7 @@
  * encoded response then waits for `Replica.confirm`, and later requests go on.
  */
 import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
-import { isLate, lateCallError, spanChannel } from '@rsl/core/internal';
+import { LateCalls, spanChannel, type WorkLane, workSliceMs } from '@rsl/core/internal';
 import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
 import {
   countQueries,
@@ -13,7 +13,6 @@ import {
   executeQueries,
   requestIdOf,
 } from '../../protocol/query-batch.ts';
-import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
 import type { Queries } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
 import { type OutgoingMessage, slowReaderBytes } from './outbox.ts';
@@ -141,17 +140,17 @@ export class ConnectionQueries {
   refuseLate(): void {
     const { context, load, replies } = this.#client;
     const nowMs = this.#lane.clock.nowMs();
-    let error: RslError | undefined;
     let refusedCount = 0;
     for (let next = this.#next; next !== undefined; next = this.#next) {
-      if (next.failure !== undefined || !isLate(next.readyAtMs, next.deadlineMs, nowMs)) break;
+      const error = LateCalls.refusalOf(next.readyAtMs, next.deadlineMs, nowMs);
+      if (next.failure !== undefined || error === undefined) break;
       this.#ready.shift();
       this.#end(next);
       refusedCount += countQueries(next.bytes);
-      replies.deny(next.number, (error ??= lateCallError()));
+      replies.deny(next.number, error);
     }
-    if (error === undefined) return;
-    context.replica.relay.load.onLateCalls(refusedCount);
+    if (refusedCount === 0) return;
+    context.replica.relay.load.onRefused(refusedCount);
     load.pauseOrResumeReading();
   }
 

@@ -23,7 +23,7 @@ export function answerPing(
   refusedCount: number,
 ): void {
   const replicaLoad = context.replica.relay.load;
-  if (refusedCount > 0) replicaLoad.onLateCalls(refusedCount);
+  if (refusedCount > 0) replicaLoad.onRefused(refusedCount);
   const pong: Pong = {
     roundTripMs: replicaLoad.roundTripMs(),
     isAnswering: queries.isAwaitingTurn || replicaLoad.sinceLastResultMs() <= pingIntervalMs,

@@ -1,4 +1,5 @@
 /** Tests GatewayConnection against a fake replica and a scripted client. */
+import { WorkShare } from '@rsl/core/internal';
 import {
   bytes,
   commands,
@@ -17,7 +18,6 @@ import { encodeQueries, readResponse } from '../../protocol/query-batch.ts';
 import { AccessControl } from '../access/access-control.ts';
 import { createUsers } from '../access/users.ts';
 import { MemoryBudget } from '../budgets/memory-budget.ts';
-import { WorkShare } from '../budgets/work-share.ts';
 import { connectionBytes } from './connection-load.ts';
 
 /** Formats each results frame as `firstSequence: results`. */

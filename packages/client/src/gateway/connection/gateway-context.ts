@@ -1,11 +1,11 @@
 /** What the replica's end of a client connection needs from the server that accepted it. */
 import type { Replica, Role } from '@rsl/core';
+import type { WorkShare } from '@rsl/core/internal';
 import type { ClientConnection } from '@rsl/core/protocol';
 import type { LeaderHint } from '../../protocol/client-messages.ts';
 import type { AccessControl } from '../access/access-control.ts';
 import type { Administer } from '../admin-requests.ts';
 import type { MemoryBudget } from '../budgets/memory-budget.ts';
-import type { WorkShare } from '../budgets/work-share.ts';
 import type { Queries } from '../query-machine.ts';
 import type { WatchHub } from '../watches/watch-hub.ts';
 

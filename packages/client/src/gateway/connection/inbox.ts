@@ -1,6 +1,6 @@
 /** Handles one client's frames in order, in the time that the requests of clients may take. */
 import { copyBytes } from '@rsl/bytes';
-import type { WorkLane } from '../budgets/work-share.ts';
+import type { WorkLane } from '@rsl/core/internal';
 
 /**
  * The handling of one frame. It yields wherever other work may run. If it yields a promise, it

@@ -1,5 +1,6 @@
 /** Tests the replica's end of a client's watches, against low frame limits and bad messages. */
 import { crc32 } from '@rsl/bytes';
+import { WorkShare } from '@rsl/core/internal';
 import { bytes, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { SimulatedClock } from '@rsl/testing';
 import { expect, test } from 'vitest';
@@ -11,7 +12,6 @@ import {
 } from '../../protocol/client-messages.ts';
 import { decodeFailure, encodeQueries } from '../../protocol/query-batch.ts';
 import { MemoryBudget } from '../budgets/memory-budget.ts';
-import { WorkShare } from '../budgets/work-share.ts';
 import { ConnectionWatches } from './connection-watches.ts';
 import type { HubSubscriber } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';

@@ -6,7 +6,7 @@
  */
 import { SeededMap } from '@rsl/bytes';
 import { QueryFailedError, type Slot } from '@rsl/core';
-import { decodeSubBatch } from '@rsl/core/internal';
+import { decodeSubBatch, type WorkShare } from '@rsl/core/internal';
 import { type ClientConnection, frameError, realTimers } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
@@ -14,7 +14,6 @@ import {
   type WatchRequest,
 } from '../../protocol/client-messages.ts';
 import { asQueryError, encodeFailure, isResponseFull } from '../../protocol/query-batch.ts';
-import type { WorkShare } from '../budgets/work-share.ts';
 import type { SharedResult, WatchOwner } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
 

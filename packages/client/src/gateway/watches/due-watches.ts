@@ -4,7 +4,7 @@
  * their own, which pauses after each turn; see `WatchEntry.isScan`.
  */
 import type { Clock } from '@rsl/core';
-import { FairQueue, turnMs } from '../budgets/fair-queue.ts';
+import { FairQueue, turnMs } from '@rsl/core/internal';
 import type { Subscription, WatchEntry, WatchOwner } from './watch-entry.ts';
 
 type QueueOwner = Pick<WatchOwner, 'user'>;

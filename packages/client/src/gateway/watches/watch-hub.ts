@@ -5,12 +5,12 @@
  * replica holds its answers, an entry's outcome waits in `HeldResults`, while the others go on.
  */
 import { type Clock, type Logger, type Replica, RslError } from '@rsl/core';
+import { shareOf, type WorkLane } from '@rsl/core/internal';
 import { systemClock } from '@rsl/core/protocol';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import { indexKeyOf } from '@rsl/bytes';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
 import { asQueryError } from '../../protocol/query-batch.ts';
-import { shareOf, type WorkLane } from '../budgets/work-share.ts';
 import { Queries, type QueryMachine, type QueryOutcome } from '../query-machine.ts';
 import { DueWatches } from './due-watches.ts';
 import { HeldResults, type Hold } from './held-results.ts';

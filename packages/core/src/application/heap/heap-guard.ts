@@ -190,17 +190,12 @@ export class HeapGuard {
     const previous = this.alarms;
     if (members.length === previous.length && members.every((id, i) => previous[i]?.member === id))
       return;
-    const { logger, onAlarmsChanged } = this.#options;
     this.alarms = members.map(
       (id) => previous.find(({ member }) => member === id) ?? this.#createAlarm(id),
     );
-    for (const { kind, member, message } of this.alarms.filter((one) => !previous.includes(one)))
-      logger.warn({ alarm: kind, member }, message);
-    for (const { kind, member } of previous.filter((one) => !this.alarms.includes(one)))
-      logger.info({ alarm: kind, member }, 'alarm ended');
     const [first] = this.alarms;
     this.refusal = first && new RslError('RSL_HEAP_FULL', first.message);
-    onAlarmsChanged();
+    this.#options.onAlarmsChanged();
   }
 
   #createAlarm(member: ReplicaId): Alarm {

@@ -14,7 +14,7 @@ import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
 import type { StatusPoller } from '../members/status-poller.ts';
 import type { MembershipTracker } from '../membership-tracker.ts';
-import type { AlarmList } from './alarm-list.ts';
+import type { AlarmList } from '../../metrics/alarm-list.ts';
 import type { WriteMonitor } from './write-monitor.ts';
 
 /** Longer delays count as these, which bounds the timeouts at 20 s and 60 s. */

@@ -1,9 +1,10 @@
 /** Counts and logs the calls that are refused as overloaded, and raises an alarm if that lasts. */
 import type { OverloadedError } from '../errors/errors.ts';
+import type { AlarmList } from '../metrics/alarm-list.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { Alarm } from '../ports/alarm.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
+import { lateCallError } from '../proposals/late-calls.ts';
 
 interface OverloadMonitorOptions {
   readonly self: ReplicaId;
@@ -17,16 +18,15 @@ const logIntervalMs = 10_000;
 
 export class OverloadMonitor {
   refusedCount = 0;
-  alarms: readonly Alarm[] = [];
   readonly #options: OverloadMonitorOptions;
-  readonly #onAlarmsChanged: () => void;
+  readonly #alarms: AlarmList;
   /** The times of the first and the latest refusal of the current overload, if there is one. */
   #overload: { readonly firstMs: number; latestMs: number } | undefined;
   #loggedAtMs = -Infinity;
 
-  constructor(options: OverloadMonitorOptions, onAlarmsChanged: () => void) {
+  constructor(options: OverloadMonitorOptions, alarms: AlarmList) {
     this.#options = options;
-    this.#onAlarmsChanged = onAlarmsChanged;
+    this.#alarms = alarms;
   }
 
   /** While this is true, `onTick` must be called. */
@@ -35,13 +35,14 @@ export class OverloadMonitor {
   }
 
   /** Logs the error, which otherwise only the callers would see. They may be remote. */
-  onRefused(count: number, { limit, message }: OverloadedError): void {
+  onRefused(count: number, error?: OverloadedError): void {
     const { clock, logger } = this.#options;
     const nowMs = clock.nowMs();
     this.refusedCount += count;
     (this.#overload ??= { firstMs: nowMs, latestMs: nowMs }).latestMs = nowMs;
     if (nowMs - this.#loggedAtMs < logIntervalMs) return;
     this.#loggedAtMs = nowMs;
+    const { limit, message } = error ?? lateCallError();
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
@@ -50,15 +51,12 @@ export class OverloadMonitor {
     const { firstMs, latestMs } = this.#overload;
     if (nowMs - latestMs >= overloadMs) this.#overload = undefined;
     const hasAlarm = this.#overload !== undefined && latestMs - firstMs >= overloadMs;
-    if (hasAlarm === this.alarms.length > 0) return;
-    const { logger, self: member } = this.#options;
+    if (!hasAlarm) return this.#alarms.set(this, []);
+    const { self: member } = this.#options;
     const message =
       `member ${member} and its clients have been refusing calls for over ${overloadMs / 1_000} ` +
       's, because more arrive than the group can answer; reduce the load, or make the calls ' +
       'cheaper';
-    this.alarms = hasAlarm ? [{ kind: 'overloaded', member, message }] : [];
-    if (hasAlarm) logger.warn({ alarm: 'overloaded', member }, message);
-    else logger.info({ alarm: 'overloaded', member }, 'alarm ended');
-    this.#onAlarmsChanged();
+    this.#alarms.set(this, [{ kind: 'overloaded', member, message }]);
   }
 }

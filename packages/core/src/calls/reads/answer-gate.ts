@@ -7,7 +7,7 @@ import { isRslError, RslError } from '../../errors/errors.ts';
 import type { Limits } from '../../limits.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { HeldResults } from '../../proposals/held-results.ts';
-import { ReadBarriers } from '../read-barriers.ts';
+import { ReadBarriers } from './read-barriers.ts';
 
 /** Explains a timeout of a command or read whose answer was held. */
 export const unconfirmedText =

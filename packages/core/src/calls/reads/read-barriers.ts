@@ -4,11 +4,16 @@
  * by a `ReadId`. An `{ atLeast: slot }` read needs no request: it waits for that slot to execute.
  */
 import { SeededMap } from '@rsl/bytes';
-import { abortedError, OverloadedError, RslError, slotNotReachedError } from '../errors/errors.ts';
-import type { Limits } from '../limits.ts';
-import type { ReadId } from '../paxos/input.ts';
-import type { Slot } from '../paxos/slot.ts';
-import { AbortListeners } from '../system/abort-listeners.ts';
+import {
+  abortedError,
+  OverloadedError,
+  RslError,
+  slotNotReachedError,
+} from '../../errors/errors.ts';
+import type { Limits } from '../../limits.ts';
+import type { ReadId } from '../../paxos/input.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import { AbortListeners } from '../../system/abort-listeners.ts';
 
 interface Waiter {
   readonly deadlineMs: number;

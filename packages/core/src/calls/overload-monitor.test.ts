@@ -1,7 +1,7 @@
 /** Tests when refusals raise and end the alarm `overloaded`. */
 import { expect, test } from 'vitest';
+import { AlarmList } from '../metrics/alarm-list.ts';
 import type { Clock } from '../ports/clock.ts';
-import { lateCallError } from '../proposals/late-calls.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import { OverloadMonitor } from './overload-monitor.ts';
 
@@ -9,12 +9,13 @@ import { OverloadMonitor } from './overload-monitor.ts';
 function secondsWithAlarm(...refusedIn: number[]): number[] {
   let second = 0;
   const clock = { nowMs: () => 1_000 * second } as Clock;
-  const monitor = new OverloadMonitor({ self: 1, clock, logger: silentLogger }, () => {});
+  const alarms = new AlarmList('application', silentLogger, () => {});
+  const monitor = new OverloadMonitor({ self: 1, clock, logger: silentLogger }, alarms);
   const seconds: number[] = [];
   for (; second < 30; second += 1) {
-    if (refusedIn.includes(second)) monitor.onRefused(2, lateCallError());
+    if (refusedIn.includes(second)) monitor.onRefused(2);
     monitor.onTick(clock.nowMs());
-    if (monitor.alarms.length > 0) seconds.push(second);
+    if (alarms.active.length > 0) seconds.push(second);
   }
   expect([monitor.refusedCount, monitor.isOverloaded]).toEqual([2 * refusedIn.length, false]);
   return seconds;

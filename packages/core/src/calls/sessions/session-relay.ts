@@ -1,35 +1,34 @@
 /** Proposes commands for remote clients. Each client numbers its commands within a *session*. */
-import type { CallOptions, CommandList, ResultListener, SessionRelay } from '../api/api.ts';
-import type { RelayOptions, SessionCommandRange } from '../api/relay-types.ts';
-import { asRslError } from '../errors/as-rsl-error.ts';
+import type { CallOptions, CommandList, ResultListener, SessionRelay } from '../../api/api.ts';
+import type { RelayOptions, SessionCommandRange } from '../../api/relay-types.ts';
+import { asRslError } from '../../errors/as-rsl-error.ts';
 import {
   commandUnreadableError,
   InvalidOptionError,
   isRslError,
   RslError,
-} from '../errors/errors.ts';
-import { checkInteger } from '../options/check-integer.ts';
-import type { Role } from '../ports/client-transport.ts';
-import { checkRole, hasRole, permissionDeniedError } from '../api/roles.ts';
-import type { CallGate, CommandCodec, StateMachine } from '../ports/state-machine.ts';
+} from '../../errors/errors.ts';
+import { checkInteger } from '../../options/check-integer.ts';
+import type { Role } from '../../ports/client-transport.ts';
+import { checkRole, hasRole, permissionDeniedError } from '../../api/roles.ts';
+import type { CallGate, CommandCodec, StateMachine } from '../../ports/state-machine.ts';
 import {
   type SessionControl,
   decodeSessionKey,
   encodeControl,
   encodeSessionKey,
   isValidOwner,
-} from '../sessions/control.ts';
-import { sessionLimits } from '../sessions/session-limits.ts';
+} from '../../sessions/control.ts';
+import { sessionLimits } from '../../sessions/session-limits.ts';
 import {
   type SessionId,
   sessionIdOf,
   type SessionKey,
   parseSessionId,
-} from '../sessions/session-key.ts';
-import { type ProposalApi, timeoutOf } from '../proposals/proposal-api.ts';
-import { commandAt, commandCountOf } from '../proposals/command-list.ts';
-import { lateCallError } from '../proposals/late-calls.ts';
-import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
+} from '../../sessions/session-key.ts';
+import { type ProposalApi, timeoutOf } from '../../proposals/proposal-api.ts';
+import { commandAt, commandCountOf } from '../../proposals/command-list.ts';
+import { controlMarker, type ProposalTag, type SessionRef } from '../../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 const { multicallBytesMax, multicallCallsMax } = sessionLimits;
@@ -66,7 +65,7 @@ interface RelayedCall {
   readonly options: { readonly timeoutMs?: number };
   readonly role: Role;
   readonly isResent: boolean;
-  readonly isLate: RelayOptions['isLate'];
+  readonly refuseIfLate: RelayOptions['refuseIfLate'];
   readonly onCallFailed: RelayOptions['onCallFailed'];
   /** The commands as the client has sent them, and the role to check them for, if any. */
   readonly commands: CommandList;
@@ -115,7 +114,7 @@ export class LocalSessionRelay implements SessionRelay {
     { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    { isLate, isResent = false, onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
+    { refuseIfLate, isResent = false, onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
@@ -136,7 +135,7 @@ export class LocalSessionRelay implements SessionRelay {
       options,
       role,
       isResent,
-      isLate,
+      refuseIfLate,
       onCallFailed,
       commands,
       checkedRole: skipsRoleCheck ? undefined : role,
@@ -148,10 +147,11 @@ export class LocalSessionRelay implements SessionRelay {
 
   /** Like `validate`, but first checks that `checkedRole` allows the command, if it is given. */
   #validateForRole(
-    { checkedRole: role, isLate, isResent }: RelayedCall,
+    { checkedRole: role, refuseIfLate, isResent }: RelayedCall,
     command: Uint8Array,
   ): Uint8Array | RslError {
-    if (isLate?.() === true) return this.#refuseLate();
+    const lateError = refuseIfLate?.();
+    if (lateError !== undefined) return lateError;
     if (role === undefined) return validate(command, this.#codec, isResent);
     const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec, isResent);
     if (validated === command || validated instanceof RslError) return validated;
@@ -161,7 +161,7 @@ export class LocalSessionRelay implements SessionRelay {
 
   /** Like `validate`, for command `i` of `call`, which claims to hold `weight` calls. */
   #validateMulticall(
-    { firstSequence, isLate, isResent, onCallFailed, role, session }: RelayedCall,
+    { firstSequence, refuseIfLate, isResent, onCallFailed, role, session }: RelayedCall,
     i: number,
     command: Uint8Array,
     weight: number,
@@ -171,7 +171,8 @@ export class LocalSessionRelay implements SessionRelay {
     const heapRefusal = this.#host.heapRefusalOf(session, firstSequence + i);
     const validated = validate(command, this.#codec, isResent, {
       refusalOf: (required = 'read-write', freesMemory) => {
-        if (isLate?.() === true) return this.#refuseLate();
+        const lateError = refuseIfLate?.();
+        if (lateError !== undefined) return lateError;
         if (!hasRole(role, required)) return permissionDeniedError(role, required, 'this command');
         return freesMemory ? undefined : heapRefusal;
       },
@@ -180,11 +181,6 @@ export class LocalSessionRelay implements SessionRelay {
     if (validated instanceof RslError || role === 'admin') return validated;
     // The state machine has the last word, because it may be stricter than its codec.
     return this.#roleErrorOf(role, validated) ?? validated;
-  }
-
-  #refuseLate(): RslError {
-    this.load.onLateCalls(1);
-    return lateCallError();
   }
 
   #roleErrorOf(role: Role, command: Uint8Array): RslError | undefined {
@@ -252,7 +248,12 @@ export class LocalSessionRelay implements SessionRelay {
     const recheck = (i: number): Uint8Array => {
       const command = commandAt(call.commands, from + i);
       // The wait for a switch of releases does not make a call late.
-      const validated = this.#validate({ ...call, isLate: undefined }, from + i, command, weight);
+      const validated = this.#validate(
+        { ...call, refuseIfLate: undefined },
+        from + i,
+        command,
+        weight,
+      );
       if (validated instanceof RslError) throw validated;
       return validated;
     };

@@ -9,13 +9,13 @@ import type {
   ResultListener,
   SessionRelay,
   Session,
-} from '../api/api.ts';
-import { InvalidOptionError, OverloadedError, RslError } from '../errors/errors.ts';
-import type { Clock } from '../ports/clock.ts';
-import { sessionLimits } from '../sessions/session-limits.ts';
-import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
-import type { ProposalApi } from '../proposals/proposal-api.ts';
-import type { ProposalTag, SessionRef } from '../proposals/proposal-ring.ts';
+} from '../../api/api.ts';
+import { InvalidOptionError, OverloadedError, RslError } from '../../errors/errors.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { sessionLimits } from '../../sessions/session-limits.ts';
+import { type SessionId, type SessionKey, parseSessionId } from '../../sessions/session-key.ts';
+import type { ProposalApi } from '../../proposals/proposal-api.ts';
+import type { ProposalTag, SessionRef } from '../../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
 

@@ -9,8 +9,8 @@
  *     do step(); while (hasMore && !lane.shouldYield(startMs));
  *     lane.charge(startMs, user);
  */
-import type { Clock } from '@rsl/core';
-import { systemClock } from '@rsl/core/protocol';
+import type { Clock } from '../ports/clock.ts';
+import { systemClock } from '../system/system-clock.ts';
 import { FairQueue, turnMs } from './fair-queue.ts';
 
 type ShareClock = Pick<Clock, 'defer' | 'everyMs' | 'nowMs'>;
@@ -24,6 +24,9 @@ export const workSliceMs = 10;
 /** After a piece of work that takes this long, all clients pause for one slice. */
 const longWorkMs = 50;
 const pauseMsMax = 1_000;
+
+/** The user that stands for all callers in this process. It pauses only while others wait. */
+export const ownCallers = Symbol('own callers');
 
 interface Waiter {
   readonly user: unknown;
@@ -110,7 +113,7 @@ export class WorkLane {
     this.#idleMs = timeline.idleMs;
     if (this.#spentMs < workSliceMs) return;
     this.pauseUntil(nowMs + Math.min(this.#restShare * this.#spentMs, pauseMsMax));
-    const isLong = workMs >= longWorkMs;
+    const isLong = workMs >= longWorkMs && user !== ownCallers;
     if (isLong) timeline.pauseAll(nowMs + workSliceMs);
     if (isLong || (workMs >= workSliceMs && this.#waiting.hasOtherThan(user)))
       this.#pauseUser(user, Math.min(workMs, pauseMsMax));

@@ -1,13 +1,13 @@
 /** Tests sequence numbering, acknowledgement, keep-alives and closing in `LocalSession`. */
 import { expect, test } from 'vitest';
-import type { ResultListener, SessionRelay } from '../api/api.ts';
-import { OverloadedError, RslError } from '../errors/errors.ts';
-import type { Clock } from '../ports/clock.ts';
-import { silentLogger } from '../system/silent-logger.ts';
-import { sessionLimits } from '../sessions/session-limits.ts';
-import { ProposalApi, type ProposalSink } from '../proposals/proposal-api.ts';
+import type { ResultListener, SessionRelay } from '../../api/api.ts';
+import { OverloadedError, RslError } from '../../errors/errors.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { silentLogger } from '../../system/silent-logger.ts';
+import { sessionLimits } from '../../sessions/session-limits.ts';
+import { ProposalApi, type ProposalSink } from '../../proposals/proposal-api.ts';
 import { LocalSession } from './local-session.ts';
-import type { SessionRef } from '../proposals/proposal-ring.ts';
+import type { SessionRef } from '../../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
 const ttlMs = 6_000;

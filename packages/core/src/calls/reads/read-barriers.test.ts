@@ -1,8 +1,8 @@
 /** Tests waiting, deadlines and limits in `ReadBarriers`. */
 import { SeededMap } from '@rsl/bytes';
 import { expect, test, vi } from 'vitest';
-import { RslError } from '../errors/errors.ts';
-import { defaultLimits } from '../limits.ts';
+import { RslError } from '../../errors/errors.ts';
+import { defaultLimits } from '../../limits.ts';
 import { ReadBarriers } from './read-barriers.ts';
 
 const createBarriers = (pendingReadsMax = 100) =>

@@ -1,9 +1,10 @@
 /** Tests how the queries of local callers share the event loop. */
 import { expect, test } from 'vitest';
-import type { CallOptions } from '../api/api.ts';
-import type { RslError } from '../errors/errors.ts';
-import type { Clock } from '../ports/clock.ts';
-import { QueryPacer } from './query-pacer.ts';
+import type { CallOptions } from '../../api/api.ts';
+import type { RslError } from '../../errors/errors.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { WorkShare } from '../work-share.ts';
+import { LocalQueries } from './local-queries.ts';
 
 /** Each query takes 4 ms. */
 function createFixture() {
@@ -12,14 +13,17 @@ function createFixture() {
   const clock = { nowMs: () => state.nowMs, defer: (run) => void deferred.push(run) } as Clock;
   const application = Object.assign(state, {
     onRefused: (count: number) => void (state.refusedCount += count),
-    throwIfClosed() {},
-    throwIfDiverged() {},
+    refusals: { checkRead() {} },
   });
   const barrier = async (): Promise<number> => {
     state.barrierCount += 1;
     return state.isReadable ? 1 : new Promise(() => {});
   };
-  const pacer = new QueryPacer({ barrier, confirm: () => undefined }, application, clock);
+  const pacer = new LocalQueries(
+    { barrier, confirm: () => undefined },
+    application,
+    new WorkShare(clock).queries,
+  );
   const query = (): string => ((state.nowMs += 4), (state.ranCount += 1), 'result');
   const ask = (count: number, options: CallOptions): Promise<string>[] =>
     Array.from({ length: count }, () =>
@@ -28,7 +32,7 @@ function createFixture() {
   /** Runs one pass of the event loop, and returns how many queries ran in it. */
   async function pass(): Promise<number> {
     const before = state.ranCount;
-    for (const run of deferred.splice(0)) run();
+    for (let i = 0; i < 2; i += 1) for (const run of deferred.splice(0)) run();
     for (let i = 0; i < 10; i += 1) await Promise.resolve();
     return state.ranCount - before;
   }

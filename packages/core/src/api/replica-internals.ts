@@ -1,0 +1,37 @@
+/** What the other `@rsl` packages need from a replica beyond its public methods. */
+import type { ReplicaId } from '../paxos/membership.ts';
+import type { CallOptions, ReadLevel } from './api.ts';
+import type { MulticallTarget } from './multicall-target.ts';
+
+/** See `Replica.internals`. */
+export interface ReplicaInternals {
+  /** The state machine that the replica was started with. */
+  readonly stateMachine: object;
+  readonly multicalls: MulticallTarget;
+  readonly reports: ReportChannel;
+  /**
+   * Like `Replica.barrier`, but then runs `query` in its turn, and resolves with its result.
+   * Unless `level` is `local`, the result or error first waits for `Replica.confirm`.
+   * Rejects with RSL_OVERLOADED if too many queries wait for their turn.
+   */
+  query<T>(level: ReadLevel, options: CallOptions, query: () => T): Promise<T>;
+}
+
+/**
+ * Lets `@rsl/node` ask its peers for reports about themselves. The replica only carries the texts.
+ * They need no quorum, and do not wake a quiescent group.
+ */
+export interface ReportChannel {
+  /**
+   * Sends a report of up to 16 KiB of ASCII, or without `text`, a request for one. It may be lost,
+   * and is dropped unless the requester is a member.
+   */
+  send(to: ReplicaId, text?: string): void;
+  listen(listener: (event: ReportEvent) => void): void;
+}
+
+/** A peer has sent a report, or a request for one. */
+export interface ReportEvent {
+  readonly from: ReplicaId;
+  readonly text: string | undefined;
+}
