@@ -19,6 +19,8 @@ interface Cost {
 
 /** A kind starts as if one call had taken this long, so its batches start small and then grow. */
 export const initialCallMs = 5;
+/** The same for bytes whose calls are unknown, and of which each 256 count as a call. */
+const initialBytesMs = 1;
 /** Each time that commands execute for this long, the weight of earlier calls is halved. */
 const memoryMs = 20;
 /** Copying and sending this many bytes of results counts as at least a millisecond. */
@@ -30,19 +32,21 @@ const byFirstByte: ForEachCall = (bytes, start, end, visit) =>
 
 export class CommandCosts {
   readonly #forEachCall: ForEachCall;
+  readonly #initialMs: number;
   /** By kind. */
   readonly #costs: (Cost | undefined)[] = [];
   readonly #counted: Cost[] = [];
   /** The result of `estimate`. A call that returned it would allocate a number for each command. */
   estimatedMs = 0;
 
-  constructor(forEachCall = byFirstByte) {
-    this.#forEachCall = forEachCall;
+  constructor(forEachCall?: ForEachCall) {
+    this.#forEachCall = forEachCall ?? byFirstByte;
+    this.#initialMs = forEachCall === undefined ? initialBytesMs : initialCallMs;
   }
 
   callMsOf(kind: number): number {
     const cost = this.#costs[kind];
-    return cost === undefined ? initialCallMs : cost.callMs; // With `?.`, V8 would box the number.
+    return cost === undefined ? this.#initialMs : cost.callMs; // With `?.`, V8 would box it.
   }
 
   /** Sets `estimatedMs` to the expected time of the command in the range [start, end). */
@@ -65,9 +69,9 @@ export class CommandCosts {
 
   readonly #count = (kind: number, calls: number): void => {
     const cost = (this.#costs[kind] ??= {
-      ms: initialCallMs,
+      ms: this.#initialMs,
       calls: 1,
-      callMs: initialCallMs,
+      callMs: this.#initialMs,
       newCalls: 0,
     });
     if (cost.newCalls === 0) this.#counted.push(cost);
