@@ -14,7 +14,6 @@ export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logg
 
 export class SnapshotAlarms {
   readonly #context: SnapshotAlarmsContext;
-  #active: readonly SnapshotAlarm[] = [];
   #newest: SnapshotMeta | undefined;
   #lastFailure: { readonly slot: Slot; readonly code: string } | undefined;
   #bytesFree = Infinity;
@@ -63,14 +62,7 @@ export class SnapshotAlarms {
   }
 
   #update(): void {
-    const { logger, self: member, setAlarms } = this.#context;
-    const [previous, alarms] = [this.#active, this.#findAlarms()];
-    this.#active = alarms;
-    for (const { kind, message } of without(alarms, previous))
-      logger.warn({ alarm: kind, member }, message);
-    for (const { kind } of without(previous, alarms))
-      logger.info({ alarm: kind, member }, 'alarm ended');
-    if (previous.length + alarms.length > 0) setAlarms(alarms);
+    this.#context.setAlarms(this.#findAlarms());
   }
 
   #findAlarms(): SnapshotAlarm[] {
@@ -101,9 +93,3 @@ export class SnapshotAlarms {
     return alarms;
   }
 }
-
-const without = (
-  alarms: readonly SnapshotAlarm[],
-  others: readonly SnapshotAlarm[],
-): readonly SnapshotAlarm[] =>
-  alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));
