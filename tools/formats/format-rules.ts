@@ -3,7 +3,7 @@
  * commit that has the same number of that format. After a raise, no commit has the number, so the
  * samples may change until the next release.
  */
-import { checkSupport } from '@rsl/machine/src/guards/check-support.ts';
+import { checkSupport } from '@rsl/machine/src/patches/check-support.ts';
 import { readArchive } from './archive.ts';
 import { type Format, formatConstants, numberOf } from './programs/format-numbers.ts';
 import type { Samples } from './samples/sample.ts';

@@ -9,8 +9,8 @@ import {
 } from '@rsl/core/protocol';
 import { checkDefinition } from './definition/check-definition.ts';
 import type { ResentQuery } from './execution/query-runner.ts';
-import { runningCodeKind } from './guards/global-patches.ts';
-import { adaptComparisons } from './guards/view-adapters.ts';
+import { runningCodeKind } from './patches/global-patches.ts';
+import { adaptComparisons } from './patches/view-adapters.ts';
 import type {
   AnyDefinition,
   CommandCalls,
@@ -28,13 +28,13 @@ import {
 import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
-import type { EffectHandlers, Effects } from './work/effect.ts';
+import type { EffectHandlers, Effects } from './definition/effect.ts';
 import type {
   FailedWorkReplica,
   FailingEffects,
   LiftedBlock,
   SetAside,
-} from './work/failed-work.ts';
+} from './execution/failed-work.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and

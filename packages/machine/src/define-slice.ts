@@ -2,7 +2,7 @@
 import { checkSlice } from './definition/check-definition.ts';
 import type { CommandCalls, QueryCalls, SliceDefinition } from './definition/definition.ts';
 import type { AfterError, Given, Slice } from './definition/inference.ts';
-import type { OnDisk } from './storage/store.ts';
+import type { OnDisk } from './definition/store.ts';
 
 /**
  * Defines some of a machine's commands and queries, with their schemas, roles, timers and effects.

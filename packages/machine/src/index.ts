@@ -53,8 +53,9 @@ export {
   type EffectOptions,
   type EffectRecorders,
   type Effects,
-} from './work/effect.ts';
-export type { PendingItem, PendingWorkEditor, WorkStore } from './work/work-item.ts';
+} from './definition/effect.ts';
+export type { PendingItem, PendingWorkEditor } from './definition/pending-work-editor.ts';
+export type { WorkStore } from './definition/store.ts';
 export type {
   DropWorkOptions,
   FailedWorkReplica,
@@ -65,9 +66,15 @@ export type {
   SetAside,
   SetAsideWork,
   WorkSelection,
-} from './work/failed-work.ts';
-export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
-export { type OnDisk, onDisk, type Store } from './storage/store.ts';
+} from './execution/failed-work.ts';
+export {
+  type Schedulers,
+  type Timer,
+  timer,
+  type TimerId,
+  type Timers,
+} from './definition/timer.ts';
+export { type OnDisk, onDisk, type Store } from './definition/store.ts';
 
 // With `declaration: true`, the compiler names these in the inferred types of a user's exports.
 export type { CallOptions, CommandCodec, ProposeOptions } from '@rsl/core';

@@ -2,14 +2,14 @@
 export { callNameOf } from './codec/call-format.ts';
 export { callsByName, createCallProxy } from './definition/calls.ts';
 export { type Subscriber, Watchers } from './definition/watchers.ts';
-export { chargeScan, chargeSteps, takeSteps } from './early/steps.ts';
+export { chargeScan, chargeSteps, takeSteps } from './guards/early-steps.ts';
 export { callSitesOf } from './guards/call-sites.ts';
-export { checkSupport } from './guards/check-support.ts';
-export type { CopyGuards } from './guards/copy-guards.ts';
+export { checkSupport } from './patches/check-support.ts';
+export type { CopyGuards } from './patches/copy-guards.ts';
 export type { Guard, Source } from './guards/determinism.ts';
 export { GuardError, NondeterminismError } from './guards/guard-error.ts';
 export { findLimitError, throwIfLimit } from './guards/runtime-limits.ts';
-export { defaultQueryTimeoutMs } from './guards/time-limit.ts';
+export { defaultQueryTimeoutMs } from './patches/time-limit.ts';
 export { definitionOfCopy } from './releases/copy-definition.ts';
 export { contextMembers } from './execution/context.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';

@@ -6,9 +6,9 @@ import * as stored from '@rsl/core/src/application/stored-state.ts';
 import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { MachineCodec, resultKinds } from '@rsl/machine/src/codec/machine-codec.ts';
 import { refusalName } from '@rsl/machine/src/codec/refusals.ts';
-import * as multicalls from '@rsl/machine/src/multicalls/multicall-format.ts';
+import * as multicalls from '@rsl/machine/src/codec/multicall-format.ts';
 import { callOutcomes } from '@rsl/machine/src/multicalls/multicall-results.ts';
-import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { ValueListWriter } from '@rsl/machine/src/codec/value-lists.ts';
 import { packTokens, tags } from '@rsl/machine/src/values/tokens.ts';
 import { encodeReport, FollowUp, updateKinds } from '@rsl/machine/src/work/work-commands.ts';
 import {
@@ -20,7 +20,7 @@ import {
   WorkItem,
 } from '@rsl/machine/src/work/work-item.ts';
 import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
-import { checkSupport } from '@rsl/machine/src/guards/check-support.ts';
+import { checkSupport } from '@rsl/machine/src/patches/check-support.ts';
 import { CopyFiles } from '@rsl/releases/src/copies/copy-files.ts';
 import { ownProcessRequest, requestOf, variables } from '@rsl/releases/src/copies/copy.ts';
 import { addWaiterHeader, headerFlags } from '@rsl/server/src/bundle/waiter-header.ts';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { MachineCodec } from '@rsl/machine/src/codec/machine-codec.ts';
-import { multicallHeader } from '@rsl/machine/src/multicalls/multicall-format.ts';
-import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { multicallHeader } from '@rsl/machine/src/codec/multicall-format.ts';
+import { ValueListWriter } from '@rsl/machine/src/codec/value-lists.ts';
 import { packTokens } from '@rsl/machine/src/values/tokens.ts';
 import { connect, connectAdmin, silentLogger } from '@rsl/node';
 import { type Command, textCodec } from '@rsl/server/codec';

@@ -8,7 +8,7 @@ import {
   resultKinds,
 } from '@rsl/machine/src/codec/machine-codec.ts';
 import { defineMachine } from '@rsl/machine/src/define-machine.ts';
-import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { ValueListWriter } from '@rsl/machine/src/codec/value-lists.ts';
 import { packTokens } from '@rsl/machine/src/values/tokens.ts';
 import { type Decoder, type FuzzTarget, oneOf } from '../target.ts';
 
@@ -137,7 +137,7 @@ export const target: FuzzTarget = {
   files: ['plain-data', 'state-codec', 'tokens', 'value-codec', 'value-reader']
     .map((name) => `packages/machine/src/values/${name}.ts`)
     .concat(
-      'packages/machine/src/multicalls/value-lists.ts',
+      'packages/machine/src/codec/value-lists.ts',
       'packages/machine/src/codec/machine-codec.ts',
       'packages/machine/src/codec/remote-validator.ts',
     ),

@@ -212,6 +212,9 @@ const coreBase = [
   'system',
 ];
 
+/** The foundations of packages/machine, which every folder above `patches` may import. */
+const machineBase = ['definition', 'guards', 'patches', 'state', 'values'];
+
 /**
  * For each folder under a package's src/, the other folders and top-level files that it may import,
  * lowest layer first. Every folder needs an entry. A top-level file is restricted only if it has
@@ -246,6 +249,28 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'metrics',
       'proposals',
       'worker',
+    ],
+  },
+  'packages/machine': {
+    guards: [],
+    values: ['guards'],
+    definition: ['guards', 'values'],
+    state: ['definition', 'guards', 'values'],
+    patches: ['definition', 'guards', 'state', 'values'],
+    releases: machineBase,
+    work: [...machineBase, 'releases'],
+    storage: [...machineBase, 'work'],
+    codec: [...machineBase, 'releases', 'work'],
+    multicalls: [...machineBase, 'codec', 'releases'],
+    execution: [...machineBase, 'codec', 'multicalls', 'releases', 'storage', 'work'],
+    testing: [
+      ...machineBase,
+      'codec',
+      'define-machine.ts',
+      'execution',
+      'releases',
+      'storage',
+      'work',
     ],
   },
   'packages/admin': {

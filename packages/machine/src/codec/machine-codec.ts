@@ -34,9 +34,9 @@ import {
   multicallHeader,
   readMulticall,
   refusedLabel,
-} from '../multicalls/multicall-format.ts';
-import { RecentFailures } from '../multicalls/recent-failures.ts';
-import { type LabeledValues, readValueList } from '../multicalls/value-lists.ts';
+} from './multicall-format.ts';
+import { RecentFailures } from './recent-failures.ts';
+import { type LabeledValues, readValueList } from './value-lists.ts';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { encodeRefusal, errorOfRefusal, isDeferred, refusalName } from './refusals.ts';
 import { RemoteValidator } from './remote-validator.ts';

@@ -8,7 +8,7 @@
 import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import type { ActiveRelease } from '../releases/active-release.ts';
-import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { withPatchedGlobals } from '../patches/global-patches.ts';
 import { callNameOf, handlerOfCall, readCall, unpackCall } from './call-format.ts';
 import type { Handler } from '../definition/handler-table.ts';
 import {
@@ -17,8 +17,8 @@ import {
   multicallHeader,
   readMulticall,
   refusedLabel,
-} from '../multicalls/multicall-format.ts';
-import { ValueListWriter } from '../multicalls/value-lists.ts';
+} from './multicall-format.ts';
+import { ValueListWriter } from './value-lists.ts';
 import { encodeRefusal, isDeferred } from './refusals.ts';
 import { validateArgument } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';

@@ -6,7 +6,7 @@
 import { copyBytes } from '@rsl/bytes';
 import { processHeap } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';
-import type { CoalescedCalls } from '../multicalls/multicall-format.ts';
+import type { CoalescedCalls } from './multicall-format.ts';
 
 /**
  * Must return exactly what decoding the command returns, in objects that nothing else refers to,

@@ -9,7 +9,7 @@ import {
   roles as allRoles,
 } from '@rsl/core/protocol';
 import { isEncodedLosslessly } from '../values/tokens.ts';
-import { effect } from '../work/effect.ts';
+import { effect } from './effect.ts';
 import type { AnyDefinition, AnySliceDefinition } from './definition.ts';
 import { nameBytesMax } from './handler-table.ts';
 import { mergeSlices } from './merge-slices.ts';

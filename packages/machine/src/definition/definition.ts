@@ -1,6 +1,6 @@
 /** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
 import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
-import type { OnDisk } from '../storage/store.ts';
+import type { OnDisk } from './store.ts';
 import type {
   AfterError,
   CheckedSlices,
@@ -10,9 +10,9 @@ import type {
   WithSlices,
 } from './inference.ts';
 import type { NotPromise } from './synchronous.ts';
-import type { EffectRecorders, Effects } from '../work/effect.ts';
-import type { PendingWorkEditor } from '../work/work-item.ts';
-import type { Timer, Timers } from '../work/timer.ts';
+import type { EffectRecorders, Effects } from './effect.ts';
+import type { PendingWorkEditor } from './pending-work-editor.ts';
+import type { Timer, Timers } from './timer.ts';
 
 /**
  * Describes the executing slot to `sessionEnded` or a migration, in the same way on every replica.
@@ -340,3 +340,9 @@ export type WatchCalls<Q> = {
 export type QueryCalls<Q, V = unknown> = {
   readonly [K in keyof Q]: Call<InputOf<Q[K], V, K>, ResultOf<Q[K]>, QueryCallOptions>;
 };
+
+/** The parts of a context that belong to the machine instead of the slot. */
+export type ContextServices = Pick<
+  MachineContext<Record<string, unknown>, Record<string, unknown>>,
+  'effects' | 'timers'
+>;

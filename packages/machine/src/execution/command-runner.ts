@@ -13,15 +13,15 @@ import { refusalName } from '../codec/refusals.ts';
 import type { ValidatedCommands } from '../codec/validated-commands.ts';
 import type { Handler } from '../definition/handler-table.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
-import { type CoalescedCalls, refusedLabel } from '../multicalls/multicall-format.ts';
+import { type CoalescedCalls, refusedLabel } from '../codec/multicall-format.ts';
 import { MulticallResults } from '../multicalls/multicall-results.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
-import type { MachineParts, MachineReleases } from '../releases/machine-releases.ts';
+import type { MachineParts, MachineReleases } from './machine-releases.ts';
 import { packTokensIntoScratch } from '../values/tokens.ts';
 import type { Blocklist } from '../work/blocklist.ts';
 import { type PendingWork, sessionHook } from '../work/pending-work.ts';
 import type { Origin } from '../work/staged-work.ts';
-import { TimerRunner } from '../work/timer-runner.ts';
+import { TimerRunner } from './timer-runner.ts';
 import { FollowUp, Report } from '../work/work-commands.ts';
 import {
   mistakeOf,
@@ -34,7 +34,7 @@ import {
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
 import { enterHandler } from '../guards/determinism.ts';
-import { ResultMeter, slotFull } from './result-meter.ts';
+import { ResultMeter, slotFull } from '../codec/result-meter.ts';
 import { failureOf, type TransactionRunner } from './transaction-runner.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
 

@@ -1,11 +1,14 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
 import type { SessionId, SlotContext } from '@rsl/core';
-import type { CommandContext, MachineContext, MigrationContext } from '../definition/definition.ts';
+import type {
+  CommandContext,
+  ContextServices,
+  MachineContext,
+  MigrationContext,
+} from '../definition/definition.ts';
 import { nextRandom as random } from '../guards/determinism.ts';
 
 type HookContext = MachineContext<Record<string, unknown>, Record<string, unknown>>;
-/** The parts of a context that belong to the machine instead of the slot. */
-export type ContextServices = Pick<HookContext, 'effects' | 'timers'>;
 
 type Member<T> = T extends unknown ? keyof T : never;
 type Contexts =

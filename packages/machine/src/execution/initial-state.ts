@@ -2,7 +2,7 @@
 import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { runSetUp, type SetUp } from '../guards/determinism.ts';
-import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { withPatchedGlobals } from '../patches/global-patches.ts';
 import type { LoadedRelease } from '../releases/release-copies.ts';
 import { mixValue } from '../state/checksum.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';

@@ -26,18 +26,18 @@ import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';
 import { callsByName } from '../definition/calls.ts';
-import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { withPatchedGlobals } from '../patches/global-patches.ts';
 import { withLimitsOf } from '../guards/runtime-limits.ts';
 import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
-import { MachineReleases, noState } from '../releases/machine-releases.ts';
+import { MachineReleases, noState } from './machine-releases.ts';
 import { type ReleaseCopies, versionOf } from '../releases/release-copies.ts';
 import { ReadSets } from '../state/read-sets.ts';
 import { Tracker } from '../state/tracker.ts';
 import { StoreTransactions, type Transactions } from '../state/transactions.ts';
 import { copyOf } from '../state/view.ts';
 import { StateStorage } from '../storage/state-storage.ts';
-import { checkStore, type Store } from '../storage/store.ts';
+import { checkStore, type Store } from '../definition/store.ts';
 import {
   type EffectReplica,
   type EffectRunner,
@@ -54,7 +54,7 @@ import {
   type LiftedBlock,
   type SetAside,
   unblock,
-} from '../work/failed-work.ts';
+} from './failed-work.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
 import { FollowUp, isFollowUp, isReport } from '../work/work-commands.ts';

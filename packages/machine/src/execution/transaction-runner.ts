@@ -6,7 +6,7 @@ import type { SlotContext } from '@rsl/core';
 import { restoreBuiltIns } from '../guards/built-ins.ts';
 import { callRefusal, leaveHandler } from '../guards/determinism.ts';
 import { findLimitError, throwIfLimit } from '../guards/runtime-limits.ts';
-import { describeFailure } from '../releases/migration.ts';
+import { describeFailure } from './migration.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';

@@ -1,5 +1,5 @@
 /** Replaces `Date` with a class that asks determinism.ts for the current time. */
-import { chargeSteps, stepCosts } from '../early/steps.ts';
+import { chargeSteps, stepCosts } from './early-steps.ts';
 import { type Guard, readTime } from './determinism.ts';
 
 /** The proxy shares `Date.prototype` and constructs real dates, so `instanceof` still works. */

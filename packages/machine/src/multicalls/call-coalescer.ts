@@ -13,9 +13,9 @@ import type { Invocation } from '../definition/definition.ts';
 import type { Handler } from '../definition/handler-table.ts';
 import { type MachineCodec, ValidatedCall } from '../codec/machine-codec.ts';
 import { validateArgument } from '../codec/schemas.ts';
-import { kindOf, multicallHeader } from './multicall-format.ts';
+import { kindOf, multicallHeader } from '../codec/multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';
-import { bytesMaxOfTokens, ValueListWriter } from './value-lists.ts';
+import { bytesMaxOfTokens, ValueListWriter } from '../codec/value-lists.ts';
 
 /**
  * After a burst of this many times the target's `singleCallsPerBurst`, the next burst is coalesced

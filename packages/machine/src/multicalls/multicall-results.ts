@@ -4,10 +4,10 @@
  */
 import type { BatchResults, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
-import type { ResultMeter } from '../execution/result-meter.ts';
+import type { ResultMeter } from '../codec/result-meter.ts';
 import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
 import { tokensOf } from '../values/value-codec.ts';
-import { ValueListWriter } from './value-lists.ts';
+import { ValueListWriter } from '../codec/value-lists.ts';
 
 /** The label of each call's value in the list. */
 export const callOutcomes = {

@@ -5,9 +5,9 @@ import { clock } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MachineCodec } from '../codec/machine-codec.ts';
 import { packTokens } from '../values/tokens.ts';
-import { multicallHeader } from './multicall-format.ts';
+import { multicallHeader } from '../codec/multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';
-import { ValueListWriter } from './value-lists.ts';
+import { ValueListWriter } from '../codec/value-lists.ts';
 
 const numbers = Array.from({ length: 256 }, (_, n) => n);
 

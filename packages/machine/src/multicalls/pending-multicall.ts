@@ -6,7 +6,7 @@ import { unpackCall } from '../codec/call-format.ts';
 import { lostResultError, type MachineCodec } from '../codec/machine-codec.ts';
 import { packTokens } from '../values/tokens.ts';
 import { callOutcomes } from './multicall-results.ts';
-import { type LabeledValues, removeValues } from './value-lists.ts';
+import { type LabeledValues, removeValues } from '../codec/value-lists.ts';
 
 type Settle = (outcome: unknown) => void;
 type ExplainFailure = (error: unknown, callCount: number) => unknown;

@@ -2,7 +2,7 @@
 import { defaultLimits, type ReleaseId, RslError } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
 import { type Handler, HandlerTable } from '../definition/handler-table.ts';
-import { defaultQueryTimeoutMs, TimeLimit } from '../guards/time-limit.ts';
+import { defaultQueryTimeoutMs, TimeLimit } from '../patches/time-limit.ts';
 import { runAndRecover } from './copy-definition.ts';
 import type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
 

@@ -6,17 +6,17 @@ import type { AnyDefinition, Schema } from '../definition/definition.ts';
 import { wrappedFunctions } from '../definition/handler-table.ts';
 import { restoreBuiltIns } from '../guards/built-ins.ts';
 import { forgetCaughtLimit, throwIfLimitCaught } from '../guards/caught-limits.ts';
-import { CopyGuards } from '../guards/copy-guards.ts';
+import { CopyGuards } from '../patches/copy-guards.ts';
 import {
   callRefusal,
   countRealUses,
   enterLocalCall,
   leaveLocalCall,
 } from '../guards/determinism.ts';
-import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
-import { resetSteps } from '../early/steps.ts';
+import { runningCodeKind, withPatchedGlobals } from '../patches/global-patches.ts';
+import { resetSteps } from '../guards/early-steps.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
-import { isTimeUp } from '../guards/time-limit.ts';
+import { isTimeUp } from '../patches/time-limit.ts';
 import { running, type ViewRules } from '../state/view-rules.ts';
 
 interface Evaluation {

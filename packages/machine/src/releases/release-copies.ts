@@ -5,8 +5,8 @@
 import { createHash } from 'node:crypto';
 import type { ReleaseId, SlotWatchdog } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
-import type { CodeKind } from '../guards/global-patches.ts';
-import type { CallWatchdog } from '../guards/time-limit.ts';
+import type { CodeKind } from '../patches/global-patches.ts';
+import type { CallWatchdog } from '../patches/time-limit.ts';
 
 export interface LoadedRelease {
   readonly definition: AnyDefinition;

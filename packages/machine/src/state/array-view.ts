@@ -7,7 +7,7 @@
  * the block of `n & -n` elements that ends before index `n`. A query reads the blocks that make up
  * all elements through the last one that it reads, and a splice changes those that hold its start.
  */
-import { chargeScan, chargeSteps } from '../early/steps.ts';
+import { chargeScan, chargeSteps } from '../guards/early-steps.ts';
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';

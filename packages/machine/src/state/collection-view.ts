@@ -4,7 +4,7 @@
  * subclass from comparisons.
  */
 import { RslError } from '@rsl/core';
-import { chargeScan } from '../early/steps.ts';
+import { chargeScan } from '../guards/early-steps.ts';
 import { framesBelow } from '../guards/call-sites.ts';
 import { type Contents, isObject, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';

@@ -1,6 +1,6 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
-import { chargeScan } from '../early/steps.ts';
+import { chargeScan } from '../guards/early-steps.ts';
 import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';

@@ -10,7 +10,7 @@
  *   its contents if it is still stored. The state thus holds nothing that other code can reach.
  */
 import { RslError } from '@rsl/core';
-import { chargeSteps, countObject, stepCosts, withoutSteps } from '../early/steps.ts';
+import { chargeSteps, countObject, stepCosts, withoutSteps } from '../guards/early-steps.ts';
 import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';

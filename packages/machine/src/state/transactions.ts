@@ -1,7 +1,7 @@
 /** Runs each call of a machine as a transaction, on a state in memory or on disk. */
 import { isRslError, QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import type { Store } from '../storage/store.ts';
+import type { Store } from '../definition/store.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 
 export interface Transactions {

@@ -29,7 +29,7 @@ import {
 import { PendingWork } from '../work/pending-work.ts';
 import { decodeRecord } from '../work/work-item.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
-import type { Store } from './store.ts';
+import type { Store } from '../definition/store.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;

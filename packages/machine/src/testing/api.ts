@@ -1,8 +1,8 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
 import type { Commands, EffectsOf, Machine, Queries, State, Watches } from '../define-machine.ts';
-import type { SetAside } from '../work/failed-work.ts';
-import type { TimerId } from '../work/timer.ts';
+import type { SetAside } from '../execution/failed-work.ts';
+import type { TimerId } from '../definition/timer.ts';
 
 /** Options for `testMachine`. `S` is the machine's state. */
 export interface TestMachineOptions<S = unknown> {

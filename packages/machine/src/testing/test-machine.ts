@@ -19,8 +19,8 @@ import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition/definition.ts';
 import { type Subscriber, Watchers } from '../definition/watchers.ts';
 import { checkEffectHandlers } from '../work/effect-runner.ts';
-import type { EffectHandlers } from '../work/effect.ts';
-import { createSetAside, type FailedWorkReplica, type SetAside } from '../work/failed-work.ts';
+import type { EffectHandlers } from '../definition/effect.ts';
+import { createSetAside, type FailedWorkReplica, type SetAside } from '../execution/failed-work.ts';
 import {
   encodeReport,
   FollowUp,

@@ -2,7 +2,7 @@
  * The context of one attempt at a side effect. Its `signal` is created on first use, because that
  * takes longer than the rest of an attempt.
  */
-import type { EffectContext } from './effect.ts';
+import type { EffectContext } from '../definition/effect.ts';
 import type { Job } from './job.ts';
 
 export class AttemptContext implements EffectContext {

@@ -16,7 +16,7 @@ import {
   errorForLog,
 } from '@rsl/core/protocol';
 import type { Invocation } from '../definition/definition.ts';
-import type { Effect, EffectContext, Effects } from './effect.ts';
+import type { Effect, EffectContext, Effects } from '../definition/effect.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { AttemptContext } from './attempt-context.ts';
 import { EffectLease, leaseWaitMs } from './effect-lease.ts';

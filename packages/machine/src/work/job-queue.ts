@@ -11,7 +11,7 @@
  */
 import { indexKeyOf } from '@rsl/bytes';
 import { PriorityQueue } from '@rsl/scheduling';
-import type { Effect } from './effect.ts';
+import type { Effect } from '../definition/effect.ts';
 import { isRetry, type Job, needsReport, startsBefore } from './job.ts';
 import { type QuotaRules, Quotas } from './quotas.ts';
 import { ReportWindow, windowMs } from './report-window.ts';

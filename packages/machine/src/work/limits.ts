@@ -23,9 +23,6 @@ export const sumOf = (a: Usage, b: Usage): Usage => ({
   bytes: a.bytes + b.bytes,
 });
 
-/** The highest `backlogMax`. */
-export const highestBacklogMax = 1_000_000;
-
 /** Returns the limits that shrink in proportion to a `memoryBytesMax` from 1 GiB to 16 MiB. */
 export function workLimitsOf(memoryBytesMax: number) {
   const scale = Math.min(1, Math.max(1 / 64, memoryBytesMax / (1024 * mebibyte)));

@@ -6,7 +6,8 @@
 import type { Backlogs, SessionId, Slot } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
-import { EarlyBlocks } from '../early/early-blocks.ts';
+import type { WorkStore } from '../definition/store.ts';
+import { EarlyBlocks } from './early-blocks.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
 import { Blocklist } from './blocklist.ts';
 import {
@@ -36,7 +37,6 @@ import {
   type WorkItem,
   type WorkRecord,
   type WorkStatus,
-  type WorkStore,
 } from './work-item.ts';
 
 export class Usages {

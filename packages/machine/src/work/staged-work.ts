@@ -4,8 +4,8 @@
  */
 import { types } from 'node:util';
 import { InvalidOptionError, RslError } from '@rsl/core';
-import type { ContextServices } from '../execution/context.ts';
-import type { AnyDefinition } from '../definition/definition.ts';
+import type { AnyDefinition, ContextServices } from '../definition/definition.ts';
+import type { PendingItem, PendingWorkEditor } from '../definition/pending-work-editor.ts';
 import { refuseIfInCall } from '../guards/determinism.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import {
@@ -23,8 +23,6 @@ import {
   changedItem,
   initialStatus,
   payloadOf,
-  type PendingItem,
-  type PendingWorkEditor,
   toPayload,
   type WorkFields,
   WorkItem,

@@ -8,7 +8,7 @@
  */
 import type { Job } from './job.ts';
 import { concurrencyPerKeyOf } from './job-queue.ts';
-import type { Effect } from './effect.ts';
+import type { Effect } from '../definition/effect.ts';
 import type { WorkItem } from './work-item.ts';
 
 /** Equally suspicious effects share this many trials, so that thousands need not run one by one. */

@@ -10,41 +10,6 @@ import type { PrimitivePool } from '../values/primitive-pool.ts';
 import { packTokens, packTokensToLatin1, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
 
-/**
- * Where a `Store` keeps the timers and effects, such as a table of its database. The library
- * writes to it just before `commit`, so the writes commit together with the slot.
- */
-export interface WorkStore {
-  /** Returns all stored values, in any order. Called after `open`. */
-  values(): Iterable<Uint8Array>;
-  /** Stores a value, replacing any with the same key. */
-  set(key: string, value: Uint8Array): unknown;
-  /** Removes a value, if there is one. */
-  delete(key: string): unknown;
-  /** Removes all values. */
-  clear(): unknown;
-}
-
-/** A timer or an effect that is pending, or set aside. For a timer, `id` is its `TimerId`. */
-export interface PendingItem {
-  readonly id: number;
-  readonly name: string;
-  /** A copy of the timer's argument, or of the effect's payload. */
-  readonly args: unknown;
-}
-
-/** Lets a migration adapt the work that earlier releases have left. */
-export interface PendingWorkEditor {
-  /** Lists the pending timers. */
-  timers(): Iterable<PendingItem>;
-  /** Lists the pending effects. */
-  effects(): Iterable<PendingItem>;
-  /** Removes a timer or an effect. Returns false if there is none with that ID. */
-  cancel(id: number): boolean;
-  /** Changes the argument, and perhaps the name. The ID and the time stay. Throws for a bad ID. */
-  rewrite(id: number, item: { readonly name?: string; readonly args: unknown }): void;
-}
-
 /** A `session` is a call of the `sessionEnded` hook that has failed. It is retried as a timer. */
 const kinds = ['timer', 'session', 'effect'] as const;
 

@@ -4,8 +4,8 @@ import { defineMachine, type Schema } from '@rsl/machine';
 import * as v from 'valibot';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
-import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
+import { multicallHeader } from '../../../src/codec/multicall-format.ts';
+import { ValueListWriter } from '../../../src/codec/value-lists.ts';
 import { packTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
 

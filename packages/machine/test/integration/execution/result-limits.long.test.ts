@@ -4,8 +4,8 @@ import { clock } from '@rsl/fixtures/core/cluster.ts';
 import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { forEachCall, kindOf, multicallHeader } from '../../../src/multicalls/multicall-format.ts';
-import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
+import { forEachCall, kindOf, multicallHeader } from '../../../src/codec/multicall-format.ts';
+import { ValueListWriter } from '../../../src/codec/value-lists.ts';
 import { packTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
 

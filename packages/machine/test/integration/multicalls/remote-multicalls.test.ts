@@ -7,7 +7,7 @@ import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import type { MachineCodec } from '../../../src/codec/machine-codec.ts';
-import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
+import { multicallHeader } from '../../../src/codec/multicall-format.ts';
 import { packTokens, tags } from '../../../src/values/tokens.ts';
 
 class Unsupported {}

@@ -2,7 +2,7 @@
 import { describeValue } from '@rsl/fixtures/machine/values.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readValueList, ValueListWriter } from '../../../src/multicalls/value-lists.ts';
+import { readValueList, ValueListWriter } from '../../../src/codec/value-lists.ts';
 import { packTokens, tags, unpackTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
 

@@ -3,8 +3,8 @@ import { errorWith } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, machineCodec, testMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
-import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
+import { multicallHeader } from '../../../src/codec/multicall-format.ts';
+import { ValueListWriter } from '../../../src/codec/value-lists.ts';
 import { packTokens } from '../../../src/values/tokens.ts';
 
 const onCheck = vi.fn((value: unknown) => value);

@@ -1,7 +1,6 @@
 /** Declares a machine's side effects, and types the functions that record them and run them. */
 import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
-import { highestBacklogMax } from './limits.ts';
 
 /** Options for `effect`. */
 export interface EffectOptions<Payload = unknown> {
@@ -63,6 +62,9 @@ export interface EffectContext<C = unknown> {
 export type EffectHandlers<E, C = unknown> = {
   readonly [K in keyof E]: (payload: E[K], context: EffectContext<C>) => unknown;
 };
+
+/** The highest `backlogMax`. */
+const highestBacklogMax = 1_000_000;
 
 const optionNames: OptionNames<EffectOptions> = {
   backlogMax: true,

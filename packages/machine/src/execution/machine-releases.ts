@@ -8,14 +8,14 @@ import {
   type Slot,
   type SlotContext,
 } from '@rsl/core';
-import type { ActiveRelease } from './active-release.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
-import { isStoreFault } from '../execution/command-errors.ts';
-import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { isStoreFault } from './command-errors.ts';
+import { withPatchedGlobals } from '../patches/global-patches.ts';
 import { findLimitError, throwIfLimit, withLimitsOf } from '../guards/runtime-limits.ts';
-import { createInitialState } from '../execution/initial-state.ts';
+import { createInitialState } from './initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
-import { HandlerHistory } from './handler-history.ts';
+import { HandlerHistory } from '../releases/handler-history.ts';
 import {
   addNewFields,
   describeFailure,
@@ -25,12 +25,12 @@ import {
   type InitialStates,
   migrate,
 } from './migration.ts';
-import { type LoadedRelease, versionOf } from './release-copies.ts';
+import { type LoadedRelease, versionOf } from '../releases/release-copies.ts';
 import { mixValue } from '../state/checksum.ts';
 import type { ReadSets } from '../state/read-sets.ts';
 import type { Tracker } from '../state/tracker.ts';
 import type { StateStorage } from '../storage/state-storage.ts';
-import type { TransactionRunner } from '../execution/transaction-runner.ts';
+import type { TransactionRunner } from './transaction-runner.ts';
 import type { PendingWork } from '../work/pending-work.ts';
 
 /** The components of one instance of a machine. */

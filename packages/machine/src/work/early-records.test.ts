@@ -1,7 +1,7 @@
 /** Tests the records of pending work that commit 0fd7b2993 has written, and older ones. */
 import { expect, test } from 'vitest';
 import { packTokens } from '../values/tokens.ts';
-import { decodeRecord, encodeRecord, initialStatus } from '../work/work-item.ts';
+import { decodeRecord, encodeRecord, initialStatus } from './work-item.ts';
 
 const effect = [5, 2, 'mail', new Uint8Array([0x91, 1]), 10, 10, false, false];
 const header = [6, 2 ** 30, 0];

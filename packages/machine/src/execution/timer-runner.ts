@@ -4,12 +4,12 @@
  */
 import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault, mistakeOf } from '../execution/command-errors.ts';
+import { errorCodeOf, isStoreFault, mistakeOf } from './command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
-import type { TransactionRunner } from '../execution/transaction-runner.ts';
-import { type PendingWork, sessionHook } from './pending-work.ts';
-import { type Block, payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
+import type { TransactionRunner } from './transaction-runner.ts';
+import { type PendingWork, sessionHook } from '../work/pending-work.ts';
+import { type Block, payloadOf, type WorkFields, type WorkItem } from '../work/work-item.ts';
 
 export interface TimerHandlers {
   command(state: object, call: Invocation, batch: Batch): void;

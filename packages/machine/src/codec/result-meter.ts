@@ -5,12 +5,7 @@
  */
 import { slotResultBytesMaxOf, smallResultBytes } from '@rsl/core/internal';
 import type { Handler } from '../definition/handler-table.ts';
-import {
-  type ErrorFields,
-  reasonOf,
-  resultKinds,
-  withoutErrorData,
-} from '../codec/machine-codec.ts';
+import { type ErrorFields, reasonOf, resultKinds, withoutErrorData } from './machine-codec.ts';
 import { mixToken } from '../state/checksum.ts';
 import { UnsupportedValueError } from '../state/view.ts';
 import { isObject } from '../values/contents.ts';

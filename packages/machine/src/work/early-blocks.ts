@@ -6,8 +6,8 @@
 import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';
 import { GuardError } from '../guards/guard-error.ts';
-import { type Blocklist, covers, digestOf, digestsMax } from '../work/blocklist.ts';
-import type { Block } from '../work/work-item.ts';
+import { type Blocklist, covers, digestOf, digestsMax } from './blocklist.ts';
+import type { Block } from './work-item.ts';
 
 export type OverrunKind = Exclude<Block['kind'], 'call' | 'timer'>;
 

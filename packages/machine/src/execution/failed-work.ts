@@ -3,7 +3,7 @@ import { type CallOptions, InvalidOptionError, type Replica, type Slot } from '@
 import { readConfirmed } from '@rsl/core/internal';
 import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { machineCodec } from '../codec/machine-codec.ts';
-import type { PendingWork } from './pending-work.ts';
+import type { PendingWork } from '../work/pending-work.ts';
 import {
   firstReportOf,
   proposeReport,
@@ -11,8 +11,8 @@ import {
   type Update,
   updateKinds,
   updatesPerReportMax,
-} from './work-commands.ts';
-import { failuresOf, isFailing, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
+} from '../work/work-commands.ts';
+import { failuresOf, isFailing, isSetAside, payloadOf, type WorkItem } from '../work/work-item.ts';
 
 /** Work that has failed. It stays, and does not run, until it is retried or dropped. */
 export interface SetAsideWork {

@@ -4,7 +4,7 @@
  * many. A replay must fail the same calls, so none of these numbers may change. The counts have no
  * effect on a later release, which never calls `takeSteps`.
  */
-import { currentPhase, isTopLevel, refuseIfInCall } from '../guards/determinism.ts';
+import { currentPhase, isTopLevel, refuseIfInCall } from './determinism.ts';
 
 export const stepCosts = { stateRead: 30, scannedItem: 15, newDate: 400 } as const;
 

@@ -4,11 +4,11 @@
  */
 import nodeCrypto from 'node:crypto';
 import { adaptApply, adaptBind } from '../state/native-methods.ts';
-import { noteBuiltIns } from './built-ins.ts';
-import { adaptDateTables, restoreDateTables } from './date-tables.ts';
-import { guardRandom, readExternalRandom } from './determinism.ts';
-import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
-import { copyDate, guardDate } from './guarded-date.ts';
+import { noteBuiltIns } from '../guards/built-ins.ts';
+import { adaptDateTables, restoreDateTables } from '../guards/date-tables.ts';
+import { guardRandom, readExternalRandom } from '../guards/determinism.ts';
+import { type Forbidden, forbidden, guardFunction } from '../guards/forbidden-functions.ts';
+import { copyDate, guardDate } from '../guards/guarded-date.ts';
 import { adaptClone, adaptGetPrototype } from './view-adapters.ts';
 
 export type CodeKind = 'copy' | 'imported';

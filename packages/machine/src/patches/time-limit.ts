@@ -6,9 +6,9 @@
  * of `vm`. That ends packages and regular expressions too, but is too slow for every call.
  */
 import { type Context, createContext, Script } from 'node:vm';
-import { currentPhase, refuse } from './determinism.ts';
+import { currentPhase, refuse } from '../guards/determinism.ts';
 import { runningCodeKind } from './global-patches.ts';
-import { GuardError } from './guard-error.ts';
+import { GuardError } from '../guards/guard-error.ts';
 
 /** A replica must answer before its client leaves, which is after 2 s. */
 export const defaultQueryTimeoutMs = 1_500;

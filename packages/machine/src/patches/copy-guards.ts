@@ -2,9 +2,9 @@
 import nodeCrypto from 'node:crypto';
 import os from 'node:os';
 import perfHooks from 'node:perf_hooks';
-import { AsyncGuards } from './async-guards.ts';
-import { noteBuiltIns } from './built-ins.ts';
-import { throwIfLimitCaught } from './caught-limits.ts';
+import { AsyncGuards } from '../guards/async-guards.ts';
+import { noteBuiltIns } from '../guards/built-ins.ts';
+import { throwIfLimitCaught } from '../guards/caught-limits.ts';
 import {
   checkUse,
   currentPhase,
@@ -18,11 +18,11 @@ import {
   runSetUp,
   type SetUp,
   type Source,
-} from './determinism.ts';
-import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
+} from '../guards/determinism.ts';
+import { type Forbidden, forbidden, guardFunction } from '../guards/forbidden-functions.ts';
 import { runningCodeKind } from './global-patches.ts';
-import { GuardError } from './guard-error.ts';
-import { copyDate } from './guarded-date.ts';
+import { GuardError } from '../guards/guard-error.ts';
+import { copyDate } from '../guards/guarded-date.ts';
 
 const realRandom = Math.random;
 

@@ -5,10 +5,10 @@
  */
 import { types } from 'node:util';
 import { isRestoredAfterCall } from '../state/drafts.ts';
-import { builtInPrototypes } from './built-ins.ts';
-import { isCache } from './cache.ts';
-import { caughtErrors, checkCaught } from './caught-limits.ts';
-import { isTopLevel, refuseIfInCall } from './determinism.ts';
+import { builtInPrototypes } from '../guards/built-ins.ts';
+import { isCache } from '../guards/cache.ts';
+import { caughtErrors, checkCaught } from '../guards/caught-limits.ts';
+import { isTopLevel, refuseIfInCall } from '../guards/determinism.ts';
 import { pollTimeLimit } from './time-limit.ts';
 
 export const checkSupport = {

@@ -1,11 +1,11 @@
 /** Lets a release take over a state, within the transaction of a switch. */
 import type { SlotContext } from '@rsl/core';
 import { errorForLog, messageOf } from '@rsl/core/protocol';
-import { createHookContext } from '../execution/context.ts';
+import { createHookContext } from './context.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
 import { enterHandler } from '../guards/determinism.ts';
-import { checkChangedInPlace, createInitialState } from '../execution/initial-state.ts';
-import { versionOf } from './release-copies.ts';
+import { checkChangedInPlace, createInitialState } from './initial-state.ts';
+import { versionOf } from '../releases/release-copies.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 import type { StagedWork } from '../work/staged-work.ts';
 

@@ -1,8 +1,22 @@
 /** The interface of a state on disk, which each node supplies. See docs/guide/large-state.md. */
 import { types } from 'node:util';
 import { InvalidOptionError, type StateOwner, type StoredPosition } from '@rsl/core';
-import type { NotPromise } from '../definition/synchronous.ts';
-import type { WorkStore } from '../work/work-item.ts';
+import type { NotPromise } from './synchronous.ts';
+
+/**
+ * Where a `Store` keeps the timers and effects, such as a table of its database. The library
+ * writes to it just before `commit`, so the writes commit together with the slot.
+ */
+export interface WorkStore {
+  /** Returns all stored values, in any order. Called after `open`. */
+  values(): Iterable<Uint8Array>;
+  /** Stores a value, replacing any with the same key. */
+  set(key: string, value: Uint8Array): unknown;
+  /** Removes a value, if there is one. */
+  delete(key: string): unknown;
+  /** Removes all values. */
+  clear(): unknown;
+}
 
 /**
  * A state on disk, such as a database. The handlers of a machine get the store as their state. It
