@@ -1,7 +1,7 @@
 /**
  * Says which format each sample belongs to, and compares samples with those of every released
  * commit that has the same number of that format. After a raise, no commit has the number, so the
- * samples may change until the next release.
+ * samples may change until the next release. A new protocol version may only add samples.
  */
 import { checkSupport } from '@rsl/machine/src/patches/check-support.ts';
 import { readArchive } from './archive.ts';
@@ -95,9 +95,15 @@ export const numberedCommits = releasedCommits.filter((commit) => commit !== rea
 export const releasedNumbers = (commit: string): Partial<Record<Format, number>> =>
   readArchive<number>(fixtureFile(commit, 'numbers'));
 
-/** True if this code has the same number as `commit` for each of `formats`. */
+const hasSameNumber = (commit: string, format: Format): boolean =>
+  releasedNumbers(commit)[format] === numberOf(format);
+
+/**
+ * True if this code writes each of `formats` under the number that `commit` has. It writes every
+ * earlier protocol version too, for as long as a group runs that version.
+ */
 export const hasSameNumbers = (commit: string, formats: readonly Format[]): boolean =>
-  formats.every((format) => releasedNumbers(commit)[format] === numberOf(format));
+  formats.every((format) => format === 'protocol version' || hasSameNumber(commit, format));
 
 export function adviceFor(format: Format): string {
   const [constant, file] = formatConstants[format];
@@ -114,6 +120,7 @@ export function findUnnumberedChanges(
     return Object.keys({ ...stored, ...current }).flatMap((name) => {
       const [format, change] = [formatOf(name), describeChange(name, stored[name], current[name])];
       if (change === undefined || !hasSameNumbers(commit, [format])) return [];
+      if (stored[name] === undefined && !hasSameNumber(commit, format)) return [];
       return `Compared with ${commit}, "${name}" ${change}; ${adviceFor(format)}.`;
     });
   });

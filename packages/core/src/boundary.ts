@@ -25,6 +25,15 @@ import type { Slot } from './paxos/slot.ts';
 import type { Value } from './paxos/value.ts';
 import type { PeerAddress } from './ports/transport.ts';
 
+/** How long the handlers of one name take that no caller has sent, such as timers. */
+export interface DueCost {
+  /** Stands for the name; see `keyOfName`. */
+  readonly key: number;
+  readonly callMs: number;
+  /** Twice as many as a slot of the current burst has recently run, or 0 between bursts. */
+  readonly burstQuota: number;
+}
+
 /** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
@@ -36,6 +45,8 @@ export interface ExecutionProgress {
   readonly wakeAtMs: number | undefined;
   /** The minimum time from one batch to the next batch for a timer. 0 unless a timer is stuck. */
   readonly timerBackoffMs: number;
+  /** Defined if, and only if, the state machine has `hasDueWork`. */
+  readonly dueCosts?: readonly DueCost[] | undefined;
   /** The time until a batch must age or expire the client sessions, if any is open. */
   readonly sessions: { readonly batchDueInMs: number | undefined };
   readonly settings: GroupSettings;

@@ -107,6 +107,8 @@ export type {
   BatchResults,
   CallGate,
   CommandCodec,
+  DueWorkMeter,
+  DueWorkQuotas,
   EffectBacklog,
   Releases,
   SlotContext,

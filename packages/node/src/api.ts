@@ -162,10 +162,11 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly reports?: boolean;
   /**
-   * The watchdog kills the process once a slot, a query or a schema has run for this long: at least
-   * 1,000, and 30,000 by default. Migrations, slots that have finished before, and time in which
-   * the process is paused or its inspector is open do not count. Only a machine with `module` has a
-   * watchdog. See "A slot stops every member" in docs/guide/operations.md.
+   * The watchdog kills the process once one call of a command, timer, hook, query or schema has run
+   * for this long: at least 1,000, and 30,000 by default. A slot of many calls may take longer.
+   * Migrations, slots that have finished before, and time in which the process is paused or its
+   * inspector is open do not count. Only a machine with `module` has a watchdog. See "A slot stops
+   * every member" in docs/guide/operations.md.
    */
   readonly slotTimeoutMs?: number;
   /**

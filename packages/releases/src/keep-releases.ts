@@ -24,9 +24,10 @@ export interface KeepReleasesOptions {
   /** Defaults to `stderrLogger`. */
   readonly logger?: Logger | undefined;
   /**
-   * The watchdog kills the process once a slot, a query or a schema has run for this long: at least
-   * 1,000, and 30,000 by default. Migrations, slots that have finished before, and time in which
-   * the process is paused or its inspector is open do not count.
+   * The watchdog kills the process once one call of a command, timer, hook, query or schema has run
+   * for this long: at least 1,000, and 30,000 by default. A slot of many calls may take longer.
+   * Migrations, slots that have finished before, and time in which the process is paused or its
+   * inspector is open do not count.
    */
   readonly slotTimeoutMs?: number | undefined;
   /** Defaults to true. Pass false for a replica with a simulated clock. */

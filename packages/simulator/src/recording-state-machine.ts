@@ -147,6 +147,7 @@ export class RecordingStateMachine implements StateMachine {
   /** The group's application version as of `slot`. */
   groupVersion = 1;
   readonly version: number;
+  readonly hasDueWork: boolean | undefined;
   /** The node's offer. Set it before the node starts. */
   memoryBytesMax: number | undefined;
   /** Set these two before the node starts, too. */
@@ -180,6 +181,7 @@ export class RecordingStateMachine implements StateMachine {
     this.#onState = onState;
     this.#positions = previous === undefined ? new Map() : previous.#positions;
     this.version = machine.version ?? 1;
+    this.hasDueWork = machine.hasDueWork;
     if (machine.releases !== undefined) {
       this.releases = this.#observe(machine.releases);
       const validate = (bytes: Uint8Array) => machine.codec?.validateCommand?.(bytes) ?? bytes;
@@ -410,6 +412,10 @@ class UnprefixedBatch implements Batch {
 
   get history(): string | undefined {
     return this.#current().history;
+  }
+
+  get quotas(): Batch['quotas'] {
+    return this.#current().quotas;
   }
 
   get live(): boolean {

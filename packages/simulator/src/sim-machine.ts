@@ -93,6 +93,7 @@ export interface SimMachineOptions extends TopicMachineOptions {
 
 export class SimMachine implements StateMachine {
   readonly version: number;
+  readonly hasDueWork = true;
   readonly topics: TopicMachine;
   readonly changes: ChangeFeed = {
     createReadSet: (onChange) => this.#createReadSet(onChange),

@@ -42,6 +42,8 @@ export class Scenario {
    * same source. If not, the group switches releases when the last member is moved.
    */
   #isReleaseShared = true;
+  /** The group's protocol version while the earlier revision has a voter. */
+  #earlierProtocolVersion = 1;
 
   constructor(subject: Subject, earlier: Revision, directory: string) {
     this.#subject = subject;
@@ -58,9 +60,10 @@ export class Scenario {
     if (form === 'short') await this.#deployMigration([workingTree, workingTree, workingTree]);
     else {
       await this.#moveGroup(earlier, workingTree);
-      if (await this.#tryRollback()) await this.#moveGroup(workingTree, earlier);
+      const canRollBack = await this.#tryRollback();
+      if (canRollBack) await this.#moveGroup(workingTree, earlier);
       // Both revisions can execute the migration only if they agree on its release.
-      const second = this.#isReleaseShared ? earlier : workingTree;
+      const second = this.#isReleaseShared && canRollBack ? earlier : workingTree;
       if (this.#subject.hasMigration)
         await this.#deployMigration([workingTree, second, workingTree]);
     }
@@ -116,7 +119,8 @@ export class Scenario {
   async #abortUpgrade(): Promise<void> {
     const [first, second] = this.#members as Three;
     await this.#restart(first, workingTree);
-    const { release } = await this.#subject.status(first);
+    const { release, settings } = await this.#subject.status(first);
+    this.#earlierProtocolVersion = settings.protocolVersion;
     this.#isReleaseShared = release?.own === release?.active;
     if (!this.#isReleaseShared) this.#log('the revisions make different releases of the machine');
     await this.#lead(second);
@@ -125,17 +129,19 @@ export class Scenario {
   }
 
   /**
-   * Returns whether the earlier revision can run the upgraded group. It may refuse only a release
-   * that it would not have made itself, and the member must then start again with the working tree.
+   * Returns whether the earlier revision can run the upgraded group. It may refuse only a higher
+   * protocol version, or a release that it would not have made itself. The member must then start
+   * again with the working tree.
    */
   async #tryRollback(): Promise<boolean> {
-    if (this.#isReleaseShared) return true;
     const [member] = this.#members as Three;
+    const { protocolVersion } = (await this.#subject.status(member)).settings;
+    if (this.#isReleaseShared && protocolVersion === this.#earlierProtocolVersion) return true;
     await this.#subject.waitUntilCanStop(member);
     await this.#load.detach(member);
     await member.stop();
     const hasStarted = await member.tryStart(this.#earlier, this.#groupVersion);
-    this.#log(`${member.label} ${hasStarted ? 'runs' : 'refused'} the working tree's release`);
+    this.#log(`${member.label} ${hasStarted ? 'runs' : 'refused'} the upgraded group`);
     if (hasStarted) await member.stop();
     member.start(workingTree, this.#groupVersion);
     await member.waitFor('/readyz');

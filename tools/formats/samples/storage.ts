@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { encodeImageHeader } from '@rsl/core/src/application/image.ts';
 import { sealBatch } from '@rsl/core/src/codec/batch.ts';
+import { encodeQuotas, keyOfName } from '@rsl/core/src/codec/due-quotas.ts';
 import {
   type GroupRelease,
   initialGroupSettings,
@@ -157,9 +158,11 @@ function slotValueSamples(): Samples {
   const subBatches = (['exclusive', 'last'] as const).map((placement) =>
     encodeSubBatch({ ...origin, placement }, [Uint8Array.of(6)]),
   );
+  const quotas = encodeQuotas([{ key: keyOfName('expire'), quota: 258 }], 4);
   return {
     ...samplesOf('slot value', {
       batch: sealBatch(1_700_000_000_123, ballot, subBatches, 250, true).bytes,
+      'batch with quotas': sealBatch(1, ballot, subBatches, 250, false, undefined, quotas).bytes,
       stop: memberships.createStopValue({ members, nextLeader: 1, cookie: 'blue' }).bytes,
       'no-op': noOp.bytes,
     }),

@@ -8,6 +8,7 @@ import type { RecentOutcomes } from '../ports/recent-outcomes.ts';
 import type { SlotContext } from '../ports/state-machine.ts';
 import { SlotTimer } from '../proposals/slot-timer.ts';
 import { describeRuntime } from '../system/runtime-text.ts';
+import { DueWork } from './due-work.ts';
 import { OutcomeJournal } from './outcome-journal.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { type OpenedPosition, StoredState } from './stored-state.ts';
@@ -51,6 +52,7 @@ export function createRunner(
     watchdog: stateMachine.watchdog,
     startsWithReplay: true,
     timer,
+    dueWork: stateMachine.hasDueWork === true ? new DueWork(clock, onSlowExecution) : undefined,
     onException,
   });
   instrumented.subBatches = () => runner.subBatches;

@@ -16,7 +16,7 @@ import {
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
 import type { SlotTimer } from '../proposals/slot-timer.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Batch } from '../ports/state-machine.ts';
+import type { Batch, DueWorkQuotas } from '../ports/state-machine.ts';
 import { decodeControl, encodeSessionKey, type Switch } from '../sessions/control.ts';
 import { SlotResults } from './slot-results.ts';
 import type { SessionState } from '../sessions/session-state.ts';
@@ -91,6 +91,7 @@ export class SlotPlan implements Batch {
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
+  quotas: DueWorkQuotas | undefined;
   readonly warnOfSlowExecution: (() => void) | undefined;
   readonly warnIfSlow: (() => void) | undefined;
   readonly timer: SlotTimer | undefined;

@@ -5,6 +5,7 @@
  * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old, requires } from '@rsl/contracts';
+import type { DueCost } from '../boundary.ts';
 import { BatchReader } from '../codec/batch.ts';
 import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-history.ts';
 import {
@@ -26,6 +27,7 @@ import type { Releases, SlotContext, StateMachine } from '../ports/state-machine
 import type { Switch } from '../sessions/control.ts';
 import type { SessionState } from '../sessions/session-state.ts';
 import { SessionTable } from '../sessions/session-table.ts';
+import { DueWork } from './due-work.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { OutcomeJournal, skippedSlotHash } from './outcome-journal.ts';
@@ -73,6 +75,8 @@ export interface RunnerOptions {
   /** True if the first slots are a starting replica's replay, which `endReplay` ends. */
   readonly startsWithReplay?: boolean;
   readonly timer?: SlotTimer;
+  /** Pass it to let this replica set quotas of due work when it leads. */
+  readonly dueWork?: DueWork | undefined;
   /** Receives the exceptions that the state machine has turned into command errors. */
   readonly onException?: (exception: unknown, code: string, context: SlotContext) => void;
 }
@@ -98,6 +102,8 @@ export class StateMachineRunner {
   readonly #dispatcher: ResultDispatcher;
   readonly #proposals: ProposalQueue;
   readonly #timer: SlotTimer | undefined;
+  readonly #dueWork: DueWork;
+  readonly #setsQuotas: boolean;
   readonly sessions = new SessionTable();
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
@@ -152,6 +158,8 @@ export class StateMachineRunner {
     this.#plan = new SlotPlan(this.#reader, this.sessions, this.timers.reportProgress, timer);
     this.#proposals = proposals;
     this.#timer = timer;
+    this.#dueWork = options.dueWork ?? new DueWork();
+    this.#setsQuotas = options.dueWork !== undefined;
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, {
       skippedSlots: this.skippedSlots,
       onException: (exception, code) => onException?.(exception, code, this.#plan),
@@ -293,6 +301,10 @@ export class StateMachineRunner {
     } catch (error) {
       throw failureOf(this.executedThrough, error);
     }
+  }
+
+  get dueCosts(): readonly DueCost[] | undefined {
+    return this.#setsQuotas ? this.#dueWork.costs : undefined;
   }
 
   get timerBackoffMs(): number {
@@ -496,6 +508,8 @@ export class StateMachineRunner {
     const isSkipped = this.#isSkipped(slot);
     const previousSettings = this.settings;
     this.#plan.begin(slot, this.timeMs, live);
+    const { bytes, quotasStart } = this.#reader;
+    this.#plan.quotas = quotasStart === 0 ? undefined : this.#dueWork.quotasOf(bytes, quotasStart);
     if (this.stored.status !== 'in-memory')
       this.#plan.history = this.stored.historyOf(slot, value.checksum);
     if (this.settings !== previousSettings) this.checkSettings(this.settings);
@@ -531,7 +545,8 @@ export class StateMachineRunner {
   /** A copy of the current slot's context, which the state machine may keep. */
   #copyContext(): SlotContext {
     const { history, live, memoryBytesMax, requestSnapshot, slot, timeMs, version } = this.#plan;
-    return { slot, timeMs, version, memoryBytesMax, history, live, requestSnapshot };
+    const { quotas } = this.#plan;
+    return { slot, timeMs, version, memoryBytesMax, history, live, requestSnapshot, quotas };
   }
 
   #executeBatch(slot: Slot, value: Value): void {
@@ -555,6 +570,7 @@ export class StateMachineRunner {
     }
     this.#machine.endSlot?.(this.#copyContext());
     this.timers.onExecuted(plan);
+    if (plan.quotas !== undefined) this.#dueWork.onExecuted(plan.timeMs, this.timers);
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {

@@ -4,7 +4,7 @@
  * All fields are little-endian.
  *
  *    0  u8   value kind = 1 (batch)
- *    1  u8   format = 1
+ *    1  u8   format: 1, or 2 if the batch ends with quotas
  *    2  u16  sub-batch count
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
@@ -13,6 +13,7 @@
  *   28  u32  `leaderTimeMs`: the time since the last batch, excluding any time in which the
  *            leader could not propose. Client sessions age by this amount.
  *   32  …    sub-batches
+ *    …  …    only in format 2: the quotas of timers and other due work; see `due-quotas.ts`
  */
 import { put16, put32, put64, type SlabAllocator, u16At, u32At } from '@rsl/bytes';
 import { frameError } from '../errors/errors.ts';
@@ -21,6 +22,7 @@ import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { ballotAt, u64At } from './bytes.ts';
 import { sealValue } from './checksum.ts';
+import { isQuotasLength } from './due-quotas.ts';
 import {
   checkSubBatch,
   isControlAt,
@@ -28,7 +30,8 @@ import {
   type SubBatchHeader,
 } from './sub-batch.ts';
 
-const format = 1;
+const plainFormat = 1;
+const quotasFormat = 2;
 const batchHeaderBytes = 32;
 
 /** Builds an immutable, checksummed batch. An empty batch only advances the group's clock. */
@@ -39,8 +42,9 @@ export function sealBatch(
   leaderTimeMs = 0,
   isTimeDisputed = false,
   allocator?: SlabAllocator,
+  quotas?: Uint8Array,
 ): Value {
-  let size = batchHeaderBytes;
+  let size = quotas === undefined ? batchHeaderBytes : batchHeaderBytes + quotas.length;
   for (const subBatch of subBatches) size += subBatch.length;
   const bytes = allocator?.allocate(size) ?? new Uint8Array(size);
   let count = 0;
@@ -50,8 +54,9 @@ export function sealBatch(
     count += u32At(subBatch, 4); // The sub-batch's command count.
     offset += subBatch.length;
   }
+  if (quotas !== undefined) bytes.set(quotas, offset);
   bytes[0] = batchKindByte;
-  bytes[1] = format;
+  bytes[1] = quotas === undefined ? plainFormat : quotasFormat;
   put16(bytes, 2, subBatches.length);
   put32(bytes, 4, count);
   put64(bytes, 8, timestampMs);
@@ -67,8 +72,9 @@ export const batchCommandCountOf = ({ bytes }: Value): number => u32At(bytes, 4)
 
 /** Returns the first command of a value, if that is a batch which starts with a control command. */
 export function leadingControlOf({ bytes }: Value): Uint8Array | undefined {
-  const isBatch = bytes[0] === batchKindByte && bytes[1] === format;
-  if (!isBatch || !isControlAt(bytes, batchHeaderBytes)) return undefined;
+  const hasKnownFormat = bytes[1] === plainFormat || bytes[1] === quotasFormat;
+  const hasSubBatch = bytes[0] === batchKindByte && hasKnownFormat && u16At(bytes, 2) > 0;
+  if (!hasSubBatch || !isControlAt(bytes, batchHeaderBytes)) return undefined;
   const header = checkSubBatch(bytes, batchHeaderBytes);
   const endOffsets = batchHeaderBytes + subBatchHeaderBytesOf(header);
   const start = endOffsets + 4 * header.count;
@@ -84,6 +90,8 @@ export class BatchReader {
   leaderTimeMs = 0;
   ballot: Ballot = zeroBallot;
   bytes: Uint8Array = new Uint8Array(0);
+  /** The offset in `bytes` of the quotas of due work, or 0 if the batch has none. */
+  quotasStart = 0;
   #starts = new Uint32Array(1_024);
   #ends = new Uint32Array(1_024);
 
@@ -94,9 +102,9 @@ export class BatchReader {
   open(value: Value): void {
     const { bytes } = value;
     const version = bytes[1] ?? 0;
-    if (bytes[0] === batchKindByte && version > format)
-      throw newerFormatError('a slot of the log', 'batch format', version, format);
-    if (bytes.length < batchHeaderBytes || bytes[0] !== batchKindByte || version !== format)
+    if (bytes[0] === batchKindByte && version > quotasFormat)
+      throw newerFormatError('a slot of the log', 'batch format', version, quotasFormat);
+    if (bytes.length < batchHeaderBytes || bytes[0] !== batchKindByte || version < plainFormat)
       throw frameError('not a batch');
     const subBatchCount = u16At(bytes, 2);
     const count = u32At(bytes, 4);
@@ -122,7 +130,10 @@ export class BatchReader {
       i += header.count;
       offset += header.bytes;
     }
-    if (i !== count || offset !== bytes.length) throw frameError('batch does not match its header');
+    const restBytes = bytes.length - offset;
+    if (i !== count || (version === plainFormat ? restBytes !== 0 : !isQuotasLength(restBytes)))
+      throw frameError('batch does not match its header');
+    this.quotasStart = restBytes === 0 ? 0 : offset;
   }
 
   /** The offset in `bytes` at which command `i` starts. */

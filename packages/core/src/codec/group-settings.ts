@@ -6,7 +6,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 
 /** The newest version of the log, snapshot and message formats that this library understands. */
-export const protocolVersion = 1;
+export const protocolVersion = 2;
 
 /** The highest valid application version. */
 export const applicationVersionMax = 65_535;

@@ -10,6 +10,7 @@
 import { RunningClock } from '@rsl/scheduling';
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
+import { quotasProtocolVersion } from '../codec/due-quotas.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
@@ -23,6 +24,7 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { type Control, encodeControl } from '../sessions/control.ts';
 import { BatchPacer } from './batch-pacer.ts';
+import { QuotaPlanner } from './execution/quota-planner.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { ClockMonitor } from './members/clock-monitor.ts';
 import type { Compatibility } from './members/compatibility.ts';
@@ -65,6 +67,7 @@ export class Batcher {
   readonly #forwarder: Forwarder;
   readonly #forwardedToUs: ForwardQueue;
   readonly #pacer = new BatchPacer();
+  readonly #quotaPlanner = new QuotaPlanner();
   readonly #spacer: WindowSpacer;
   /** Holds sub-batches until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
@@ -243,9 +246,27 @@ export class Batcher {
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     const { isTimeDisputed } = clocks;
-    const slabs = this.#valueAllocator;
-    const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, isTimeDisputed, slabs);
+    if (isFirst) this.#quotaPlanner.reset();
+    const hasQuotas = execution.settings.protocolVersion >= quotasProtocolVersion;
+    const quotas = hasQuotas ? this.#planQuotas(view, timestampMs, nowMs) : undefined;
+    const value = sealBatch(
+      timestampMs,
+      ballot,
+      subBatches,
+      leaderTimeMs,
+      isTimeDisputed,
+      this.#valueAllocator,
+      quotas,
+    );
     return { value, isLast: subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last' };
+  }
+
+  #planQuotas(view: ReplicaView, timestampMs: number, nowMs: number): Uint8Array | undefined {
+    const { dueCosts, executedThrough, timeMs, wakeAtMs = Infinity } = this.#options.execution;
+    if (dueCosts === undefined) return undefined;
+    const slots = { executedThrough, proposedThrough: view.proposedThrough };
+    const isTimerDue = wakeAtMs <= Math.max(timeMs, timestampMs);
+    return this.#quotaPlanner.planSlot(dueCosts, slots, isTimerDue, nowMs);
   }
 
   /** Returns the next batch's sub-batches: shared ones, or one exclusive one. Defers the rest. */

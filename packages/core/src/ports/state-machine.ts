@@ -27,6 +27,28 @@ export interface SlotContext {
   readonly requestSnapshot: () => void;
   /** Only for a machine with `open`: the `StoredPosition.history` of the state after this slot. */
   readonly history?: string | undefined;
+  /** Absent if the leader has set no quotas for this slot; see `StateMachine.hasDueWork`. */
+  readonly quotas?: DueWorkQuotas | undefined;
+}
+
+/**
+ * How much *due work* one slot may run: handlers that no caller has sent, such as timers. The
+ * leader has written it into the slot, so it is the same on every replica and in every replay.
+ */
+export interface DueWorkQuotas {
+  /** Use one meter for each source of work in the slot. Each meter has the whole quotas. */
+  createMeter(): DueWorkMeter;
+}
+
+/** Counts and times the handlers of one source of due work. */
+export interface DueWorkMeter {
+  /**
+   * Returns false if the handler must wait for a later slot, which `wakeAtMs` should ask for.
+   * Handlers with the same `name` are expected to take equally long.
+   */
+  tryStart(name: string): boolean;
+  /** Call when the handler that was started last has ended. */
+  end(): void;
 }
 
 /** The position of a state that is kept on disk. A new state has slot 0 and version 1. */
@@ -303,6 +325,12 @@ export interface StateMachine {
    * no event.
    */
   wakeAtMs?(): number | undefined;
+  /**
+   * Set this if the machine limits its timers or `sessionEnded` by `SlotContext.quotas`. The leader
+   * then sets quotas by the time that such work has recently taken, once all voters support
+   * protocol version 2. Must not change. If you wrap a machine from `defineMachine`, pass it on.
+   */
+  readonly hasDueWork?: boolean | undefined;
   /** Describes the machine's pending work, for `ReplicaStatus.effects` and `.timers`. */
   backlogs?(): Backlogs;
   /**

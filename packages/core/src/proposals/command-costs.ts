@@ -83,10 +83,19 @@ export class CommandCosts {
     const { bytes, count } = batch;
     for (let i = 0; i < count; i += 1)
       this.#forEachCall(bytes, batch.start(i), batch.end(i), this.#count);
+    this.#divide(Math.max(tookMs, resultBytes / resultBytesPerMs));
+  }
+
+  /** Learns from calls of one kind that have been timed by themselves. */
+  learnCalls(kind: number, calls: number, tookMs: number): void {
+    this.#count(kind, calls);
+    this.#divide(tookMs);
+  }
+
+  #divide(ms: number): void {
     const counted = this.#counted;
     let expectedMs = 0;
     for (const { callMs, newCalls } of counted) expectedMs += newCalls * callMs;
-    const ms = Math.max(tookMs, resultBytes / resultBytesPerMs);
     const weight = ms <= memoryMs ? memoryMs / (memoryMs + ms) : 2 ** (-ms / memoryMs);
     for (let cost; (cost = counted.pop()) !== undefined; cost.newCalls = 0) {
       cost.ms = weight * cost.ms + (ms * cost.newCalls * cost.callMs) / expectedMs;

@@ -69,6 +69,7 @@ export class ApplicationProxy implements Application {
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
     timerBackoffMs: 0,
+    dueCosts: undefined,
     sessions: { batchDueInMs: undefined },
     settings: initialGroupSettings,
     checksums: new ChecksumHistory(),

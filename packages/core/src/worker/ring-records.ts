@@ -12,7 +12,7 @@ import {
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import type { ExecutionProgress } from '../boundary.ts';
+import type { DueCost, ExecutionProgress } from '../boundary.ts';
 
 const bytesPerNumber = 8;
 const liveFlag = 1;
@@ -76,6 +76,8 @@ export function decodeSubBatchRecord(bytes: Uint8Array): SubBatchRecord {
 
 /** Stands for an undefined `wakeAtMs` or `batchDueInMs`. */
 const noDeadline = Infinity;
+/** Stands for the length of undefined `dueCosts`. */
+const noDueWork = -1;
 
 /**
  * Execution progress without the checksums, which are large and are sent less often in a separate
@@ -91,7 +93,10 @@ export function encodeProgress(
   const { executedThrough, timeMs, highestBatchBallot, settings, wakeAtMs = noDeadline } = progress;
   const { batchDueInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  const rest = [wakeAtMs, progress.timerBackoffMs, batchDueInMs];
+  const { dueCosts } = progress;
+  const rest = [wakeAtMs, progress.timerBackoffMs, batchDueInMs, dueCosts?.length ?? noDueWork];
+  if (dueCosts !== undefined)
+    for (const { burstQuota, callMs, key } of dueCosts) rest.push(key, callMs, burstQuota);
   const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...rest]);
   if (settings === sentSettings) return [numbers];
   const out = new ByteWriter();
@@ -101,19 +106,33 @@ export function encodeProgress(
 
 /** `lastSettings` are those of the previous record. */
 export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): ProgressRecord {
-  const numbers = decodeNumbers(bytes, 8);
+  const numbers = decodeNumbers(bytes, 9);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
-  const [wakeAtMs, timerBackoffMs = 0, batchDueInMs] = numbers.subarray(5);
-  const reader = bytes.length > numbers.byteLength && new ByteReader(bytes, numbers.byteLength);
+  const [wakeAtMs, timerBackoffMs = 0, batchDueInMs, costCount = noDueWork] = numbers.subarray(5);
+  const dueCosts =
+    costCount === noDueWork
+      ? undefined
+      : decodeCosts(bytes.subarray(numbers.byteLength), costCount);
+  const end = numbers.byteLength + 3 * bytesPerNumber * (dueCosts?.length ?? 0);
+  const reader = bytes.length > end && new ByteReader(bytes, end);
   return {
     executedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
     timerBackoffMs,
+    dueCosts,
     sessions: { batchDueInMs: batchDueInMs === noDeadline ? undefined : batchDueInMs },
     settings: reader ? readGroupSettings(reader) : lastSettings,
   };
+}
+
+function decodeCosts(bytes: Uint8Array, count: number): DueCost[] {
+  const numbers = decodeNumbers(bytes, 3 * count);
+  return Array.from({ length: count }, (_, i) => {
+    const [key = 0, callMs = 0, burstQuota = 0] = numbers.subarray(3 * i);
+    return { key, callMs, burstQuota };
+  });
 }
 
 export const encodeNumber = (number: number): readonly Uint8Array[] => [encodeNumbers([number])];

@@ -140,7 +140,7 @@ test('a new group gets the lowest known offer even while a member is absent', ()
   const supported = { ...initialGroupSettings, memoryBytesMax: 2 ** 33 };
   const poller = { lastReplyOf: () => undefined, hasStatusOf: () => false };
   const tracker = { membership: { members: [1, 2].map((id) => ({ id, role: 'voter' })) } };
-  const deps = { self: 1, poller, tracker };
+  const deps = { self: 1, application: { progress: {} }, poller, tracker };
   const compatibility = new Compatibility(deps as never, { supported } as Capabilities);
   compatibility.update();
   expect(compatibility.targetSettings(initialGroupSettings).memoryBytesMax).toBe(2 ** 33);

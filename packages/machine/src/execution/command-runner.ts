@@ -276,8 +276,8 @@ export class CommandRunner {
       this.#lastHandler = handler;
       if (handler.lastSlot !== batch.slot) this.#releases.history.add(handler.name, batch.slot);
       handler.lastSlot = batch.slot;
-      this.#active.copies.watchdog?.onHandler(handler.name, /* isTimed */ true);
     }
+    this.#active.copies.watchdog?.onHandler(handler.name, /* isTimed */ true);
     enterHandler(handler.name, batch, offset);
     // Do not create an unused context, which often takes longer than running the handler.
     if (handler.ignoresContext) return (handler.run as ContextFreeHandler)(state, args);
@@ -293,7 +293,6 @@ export class CommandRunner {
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     if (this.#endedSessionCount === 0)
       this.#releases.history.add('(the hook sessionEnded)', slot.slot);
-    this.#lastHandler = undefined;
     this.#active.copies.watchdog?.onHandler(sessionHook, /* isTimed */ true);
     // Commands use the streams from 0 on, and migrations the even negative ones.
     enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));

@@ -44,7 +44,7 @@ import {
   LeaderEffectRunner,
   type RunEffectsOptions,
 } from '../work/effect-runner.ts';
-import { tooManyFailedSessionsError } from '../work/limits.ts';
+import { tooManyFailedSessionsError, tooManyWaitingSessionsError } from '../work/limits.ts';
 import { PendingWork, sessionHook } from '../work/pending-work.ts';
 import {
   createFailingEffects,
@@ -75,6 +75,7 @@ export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
   readonly coreModuleUrl = coreModuleUrl;
   readonly version: number;
+  readonly hasDueWork: boolean;
   readonly runtimeParts: readonly string[];
   readonly codec: MachineCodec;
   readonly releases: MachineReleases;
@@ -117,6 +118,8 @@ export class RunningMachine implements StateMachine {
     const { comparesWholeSaves = false, store } = options;
     const { work } = this;
     this.version = versionOf(active.definition);
+    const { sessionEnded, timers = {} } = active.definition;
+    this.hasDueWork = sessionEnded !== undefined || Object.keys(timers).length > 0;
     const codec = (this.codec = new MachineCodec(active));
     this.#validator = codec.validator as RemoteValidator;
     const changes = (this.changes = new ReadSets({ isTracked: typeof state === 'function' }));
@@ -278,9 +281,11 @@ export class RunningMachine implements StateMachine {
 
   sessionRefusal(): RslError | undefined {
     const count = this.work.timers.get(sessionHook)?.setAside ?? 0;
-    return count < this.work.drainLimits.headroom.count
+    const { drainLimits, waitingSessionCount } = this.work;
+    if (count >= drainLimits.headroom.count) return tooManyFailedSessionsError(count);
+    return waitingSessionCount < drainLimits.headroom.count
       ? undefined
-      : tooManyFailedSessionsError(count);
+      : tooManyWaitingSessionsError(waitingSessionCount);
   }
 
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner {

@@ -1,15 +1,24 @@
 /**
  * Runs the transactions that have no caller to fail: due timers, and `sessionEnded`. One that
- * throws is set aside.
+ * throws is set aside. Each of the two has the slot's quotas to itself, and a call of
+ * `sessionEnded` that exceeds them waits for a later slot, like an overdue timer.
  */
-import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
+import {
+  type Batch,
+  type DueWorkMeter,
+  RslError,
+  type SessionId,
+  type Slot,
+  type SlotContext,
+} from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { errorCodeOf, isStoreFault, mistakeOf } from './command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from './transaction-runner.ts';
-import { type PendingWork, sessionHook } from '../work/pending-work.ts';
-import { type Block, payloadOf, type WorkFields, type WorkItem } from '../work/work-item.ts';
+import { timerBatchMax, type Usage } from '../work/limits.ts';
+import { type PendingWork, sessionHook, type TimerSource } from '../work/pending-work.ts';
+import { type Block, payloadOf, type WorkFields, WorkItem } from '../work/work-item.ts';
 
 export interface TimerHandlers {
   command(state: object, call: Invocation, batch: Batch): void;
@@ -32,6 +41,8 @@ export class TimerRunner {
   readonly #work: PendingWork;
   readonly #transactions: TransactionRunner;
   readonly #handlers: TimerHandlers;
+  /** Counts the current slot's calls of `sessionEnded`, if the slot has quotas. */
+  #sessionMeter: DueWorkMeter | undefined;
 
   constructor(work: PendingWork, transactions: TransactionRunner, handlers: TimerHandlers) {
     this.#work = work;
@@ -41,10 +52,23 @@ export class TimerRunner {
 
   runDue(batch: Batch): void {
     const limit = this.#work.beginTimerBatch();
+    this.#sessionMeter = undefined;
     if ((this.#work.nextTimer()?.dueAtMs ?? Infinity) > batch.timeMs) return;
     batch.reportProgress?.();
-    for (const timer of this.#work.dueTimers(batch.timeMs, limit)) {
+    const { quotas } = batch;
+    if (quotas === undefined) return this.#runSource('all', batch, limit);
+    this.#runSource('commands', batch, limit, quotas.createMeter());
+    this.#runSource('sessions', batch, timerBatchMax, (this.#sessionMeter = quotas.createMeter()));
+  }
+
+  #runSource(source: TimerSource, batch: Batch, limit: Usage, meter?: DueWorkMeter): void {
+    let count = 0;
+    for (const timer of this.#work.dueTimers(batch.timeMs, limit, source)) {
+      if (meter?.tryStart(timer.name) === false)
+        return this.#work.postponeTimers(limit.count - count);
       this.#run(timer, batch);
+      meter?.end();
+      count += 1;
       batch.warnIfSlow?.();
     }
   }
@@ -77,6 +101,9 @@ export class TimerRunner {
     const block = this.#work.blocklist.findForTimer(sessionHook);
     if (block !== undefined)
       return this.#onBlocked(this.#work.createSessionItem(session, slot.timeMs), block, slot);
+    const meter = slot.quotas && (this.#sessionMeter ??= slot.quotas.createMeter());
+    if (meter !== undefined && (this.#work.waitingSessionCount > 0 || !meter.tryStart(sessionHook)))
+      return this.#work.put(new WorkItem(this.#work.createSessionItem(session, slot.timeMs)));
     try {
       this.#transactions.run('follow-up', slot, run);
     } catch (exception) {
@@ -84,6 +111,7 @@ export class TimerRunner {
       if (isStoreFault(exception)) throw exception;
       this.#onFailed(this.#work.createSessionItem(session, slot.timeMs), exception, slot);
     }
+    meter?.end();
   }
 
   #onBlocked(item: WorkFields, block: Block, slot: SlotContext): void {

@@ -45,7 +45,7 @@ export interface ReleaseCopies {
 
 /** The replica reports its slots to the watchdog, and the machine what runs in and between them. */
 export interface MachineWatchdog extends SlotWatchdog, CallWatchdog {
-  /** Is called within a slot, with the name of the command, hook or migration that runs next. */
+  /** Is called before each call of a command, hook or migration. Restarts the time limit. */
   onHandler(name: string, isTimed: boolean): void;
 }
 

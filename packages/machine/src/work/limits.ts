@@ -56,7 +56,7 @@ export const addedBytesMaxOf = (memoryBytesMax: number): number =>
 export const itemBytes = 160;
 /** A timer may always replace itself with one whose payload has its own size, or at most this. */
 export const successorBytes = 256;
-/** One slot runs at most this many timers, so that commands and heartbeats get their turn. */
+/** One slot runs at most this many timers, whatever its quotas. */
 export const timerBatchMax: Usage = { count: 128, bytes: mebibyte };
 /**
  * While timers are overdue, those that the calls of one slot schedule enlarge the next slot's
@@ -81,6 +81,13 @@ export const backlogFullError = (effect: string | null): RslError =>
           "slow. An effect's function must use its context's `commands`, not the node's, or the " +
           'backlog may never drain',
       );
+
+export const tooManyWaitingSessionsError = (count: number): RslError =>
+  new RslError(
+    'RSL_TIMER_BACKLOG_FULL',
+    `${count} calls of sessionEnded have yet to run, so no session can open; retry later, and ` +
+      'make the hook faster or keep clients connected for longer',
+  );
 
 export const tooManyFailedSessionsError = (count: number): RslError =>
   new RslError(

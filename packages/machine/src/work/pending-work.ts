@@ -76,6 +76,9 @@ export interface WorkListener {
   onLoaded(): void;
 }
 
+/** Selects the timers of commands, the waiting calls of `sessionEnded`, or both. */
+export type TimerSource = 'commands' | 'sessions' | 'all';
+
 /** The waits between this many attempts at an effect add up to 13 s. */
 export const persistentFailuresMin = 8;
 export const sessionHook = 'sessionEnded';
@@ -259,7 +262,7 @@ export class PendingWork {
     return changed;
   }
 
-  /** Returns an item for a call of `sessionEnded` that must be set aside. */
+  /** Returns an item for a call of `sessionEnded` that must wait, or be set aside. */
   createSessionItem(session: SessionId, timeMs: number): WorkFields {
     const call = { kind: 'session', name: sessionHook, payload: toPayload(session) } as const;
     const times = { timeMs, dueAtMs: timeMs, isRelative: true };
@@ -394,13 +397,19 @@ export class PendingWork {
   }
 
   /** Returns the timer that runs next, whether or not it is due. */
-  nextTimer(): WorkItem | undefined {
+  nextTimer(source: TimerSource = 'all'): WorkItem | undefined {
     let next: WorkItem | undefined;
     for (const backlog of this.timers.values()) {
+      if (source !== 'all' && (backlog.name === sessionHook) !== (source === 'sessions')) continue;
       const first = this.#firstRunnable(backlog);
       if (first !== undefined && (next === undefined || runsBefore(first, next))) next = first;
     }
     return next;
+  }
+
+  /** The calls of `sessionEnded` that wait for a later slot. */
+  get waitingSessionCount(): number {
+    return this.timers.get(sessionHook)?.queue.size ?? 0;
   }
 
   #dueBacklogs(timeMs: number): Backlog[] {
@@ -418,6 +427,13 @@ export class PendingWork {
     return { ...timerBatchMax, count };
   }
 
+  /** Call if a slot's quotas end its timers `unusedCount` short of its limit. */
+  postponeTimers(unusedCount: number): void {
+    this.#isBatchFull = true;
+    // Keep the extra timers for a slot with higher quotas, or a busy group's timers fall behind.
+    this.#extraTimers = Math.max(this.#extraTimers, unusedCount - timerBatchMax.count);
+  }
+
   onCallScheduledTimers(count: number): void {
     if (!this.#isBatchFull) return;
     const { perCall, perSlot } = extraTimersMax;
@@ -431,12 +447,12 @@ export class PendingWork {
    * began, which `skipDueTimers` relies on. So a timer that is canceled meanwhile counts against
    * the batch, and the batch ends before one that has been scheduled or unblocked meanwhile.
    */
-  *dueTimers(timeMs: number, limit: Usage): Generator<WorkItem, void, void> {
+  *dueTimers(timeMs: number, limit: Usage, source: TimerSource): Generator<WorkItem, void, void> {
     const backlogs = this.#dueBacklogs(timeMs);
     const { nextId } = this;
     const batch: Usage = { count: 0, bytes: 0 };
     while (!hasReached(batch, limit)) {
-      const timer = this.nextTimer();
+      const timer = this.nextTimer(source);
       if (timer === undefined || timer.dueAtMs > timeMs || timer.id >= nextId) return;
       if (!backlogs.includes(this.backlogOf(timer.kind, timer.name))) return;
       // Each ID below `this.nextId` is in `#items` until its item is removed.

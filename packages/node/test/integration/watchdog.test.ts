@@ -62,6 +62,40 @@ test('a query that hangs ends the process, and leaves no marker', async () => {
   expect((await run({})).stderr).not.toContain('unfinished-slot');
 });
 
+test('a slot may outlast the time limit, if none of its handlers does', async () => {
+  const app = new TestApp();
+  // The quick timers raise the quota, so that the slow ones share a slot.
+  const source = `
+    import { defineMachine, timer } from '@rsl/node';
+    export const machine = defineMachine({
+      module: import.meta.url,
+      state: () => ({ count: 0 }),
+      timers: { tick: timer() },
+      commands: {
+        plan(_, __, { timers }) {
+          for (let i = 0; i < 1_000; i += 1) timers.after(100).tick(i < 985 ? 0 : 100);
+        },
+        tick: (state, ms) => void (Reflect.block(ms), (state.count += 1)),
+      },
+      queries: { count: (state) => state.count },
+    });`;
+  const main = `
+    import { startNode } from '@rsl/node';
+    import { machine } from './machine.js';
+    const [{ wait }, never] = [Atomics, new Int32Array(new SharedArrayBuffer(4))];
+    Reflect.block = (ms) => void (ms > 0 && wait(never, 0, 0, ms));
+    const options = { log: ${JSON.stringify(log)}, slotTimeoutMs: ${slotTimeoutMs} };
+    const node = await startNode({ machine, dataDir: 'data', ...options });
+    const patiently = ${JSON.stringify(patiently)};
+    await node.commands.plan(undefined, patiently);
+    while ((await node.queries.count(undefined, patiently)) < 1_000)
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    console.log('done');
+    await node.close();`;
+  app.write({ 'main.js': main, 'machine.js': source });
+  expect(await app.exec('main.js')).toMatchObject({ stdout: 'done\n' });
+});
+
 test('a pause of the process does not count', async ({ skip }) => {
   skip(process.platform === 'win32', 'Windows has no SIGSTOP');
   expect(await createApp().run({ how: 'pause' })).toMatchObject({ stdout: 'done\n' });

@@ -49,6 +49,7 @@ export class WatchedThread {
   readonly work = allocateWatchedWork();
   readonly #nameOffsets = new Map<string, number>();
   #namesBytes = 1;
+  #name = '';
   #directories: Directories | undefined;
   /** The cell `state` as this thread last wrote it. */
   #state = 0;
@@ -58,8 +59,12 @@ export class WatchedThread {
   }
 
   setHandler(name: string, timeoutMs: number): void {
-    this.work.cells[cells.nameOffset] = this.#nameOffsets.get(name) ?? this.#addName(name);
-    this.work.cells[cells.timeoutMs] = timeoutMs;
+    const shared = this.work.cells;
+    (shared[cells.handlerCount] as number) += 1;
+    shared[cells.timeoutMs] = timeoutMs;
+    if (name === this.#name) return;
+    this.#name = name;
+    shared[cells.nameOffset] = this.#nameOffsets.get(name) ?? this.#addName(name);
   }
 
   #addName(name: string): number {

@@ -1,7 +1,7 @@
 /**
  * The entry point of the watchdog's thread. It marks a slot that runs for more than one poll,
- * reports a long run on stderr, because the logger's thread is blocked, and kills the process at
- * the timeout. Time is counted in polls, so a paused process does not age.
+ * reports a slow handler on stderr, because the logger's thread is blocked, and kills the process
+ * when one handler reaches the timeout. Time is counted in polls, so a paused process does not age.
  */
 import fs from 'node:fs';
 import { workerData } from 'node:worker_threads';
@@ -64,15 +64,22 @@ function describeNextSteps(isDebugged: boolean): string {
 async function watch(run: number): Promise<void> {
   let handler: string | undefined;
   let isReported = false;
-  for (let ranMs = pollMs, timedMs = pollMs; isRunning(run); ranMs += pollMs) {
+  let handlerCount = read(cells.handlerCount);
+  for (let ranMs = 0, timedMs = 0; isRunning(run); ranMs += pollMs) {
+    if (handlerCount !== read(cells.handlerCount)) {
+      handlerCount = read(cells.handlerCount);
+      ranMs = timedMs = 0;
+      isReported = false;
+    }
     const [name, timeoutMs] = [readHandler(work), read(cells.timeoutMs)];
     if (name !== handler) markRun(work, run, (handler = name));
     const isOverdue = timeoutMs > 0 && timedMs >= timeoutMs;
     if (isOverdue || (!isReported && ranMs >= reportAfterMs)) {
       const seen = await inspectMainThread(() => readDirectories(work).dataDir);
       if (!isRunning(run)) return;
+      if (handlerCount !== read(cells.handlerCount)) continue;
       const isDebugged = seen.isDebugged ?? wasDebugged;
-      if (name === readHandler(work) && seen.place !== '') markRun(work, run, name, seen.place);
+      if (seen.place !== '') markRun(work, run, name, seen.place);
       const text = `is still running after ${ranMs} ms. ${describeNextSteps(isDebugged)}`;
       if (!isReported) print('stuck-slot', name, seen.stack, text);
       if (isOverdue && !isDebugged) return kill(name, timeoutMs);

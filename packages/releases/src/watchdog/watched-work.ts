@@ -24,6 +24,8 @@ export const cells = {
   attempts: 4,
   isReplay: 5,
   directoriesBytes: 6,
+  /** Changes whenever a handler starts. */
+  handlerCount: 7,
 } as const;
 
 /**

@@ -118,6 +118,7 @@ export class TopicMachine {
       history: batch.history,
       live,
       memoryBytesMax,
+      quotas: batch.quotas,
       reportProgress,
       requestSnapshot,
       slot,

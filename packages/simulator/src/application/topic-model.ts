@@ -115,9 +115,11 @@ export class TopicModel {
   /** A timer that another one schedules waits for the next slot. */
   #runDueTimers(batch: Batch): void {
     const { nextId } = this.data;
+    const meter = batch.quotas?.createMeter();
     for (let timer = this.nextTimer; timer?.publication; timer = this.nextTimer) {
       const { dueAtMs, id, publication } = timer;
       if (dueAtMs > batch.timeMs || id >= nextId || !this.hasRoomFor(publication, 'timer')) return;
+      if (meter?.tryStart('publish') === false) return;
       timer.isSetAside = publication.fails;
       if (publication.fails) continue;
       this.#remove(id);

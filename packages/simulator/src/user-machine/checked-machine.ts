@@ -154,6 +154,10 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     return results;
   }
 
+  get hasDueWork(): boolean | undefined {
+    return this.instance.hasDueWork;
+  }
+
   wakeAtMs(): number | undefined {
     return this.instance.wakeAtMs?.();
   }

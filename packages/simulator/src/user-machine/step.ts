@@ -29,8 +29,8 @@ export interface Step {
  * replayed later.
  */
 export function contextOf(context: SlotContext): SlotContext {
-  const { live, memoryBytesMax, slot, timeMs, version } = context;
-  return { live, memoryBytesMax, slot, timeMs, version, requestSnapshot: () => {} };
+  const { live, memoryBytesMax, quotas, slot, timeMs, version } = context;
+  return { live, memoryBytesMax, quotas, slot, timeMs, version, requestSnapshot: () => {} };
 }
 
 /**

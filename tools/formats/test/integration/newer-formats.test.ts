@@ -187,7 +187,7 @@ test('rsl-server reports a newer snapshot, and recovers no older state in its pl
 /** These files have known formats, so a start may tidy up the log before it reads their content. */
 describe('newer content in known files', () => {
   const changes: readonly (readonly [string, Partial<GroupSettings>])[] = [
-    ['protocol version 2', { protocolVersion: 2 }],
+    ['protocol version 3', { protocolVersion: 3 }],
     // A restored backup has no release.
     ['application version 3', { applicationVersion: 3, release: undefined }],
   ];
@@ -216,7 +216,7 @@ describe('newer content in known files', () => {
   const raiseProtocol = encodeControl({
     kind: 'settings',
     settings: {
-      protocolVersion: 2,
+      protocolVersion: 3,
       applicationVersion: 2,
       payloadBytesMax: 2 ** 20,
       memoryBytesMax: 2 ** 30,
@@ -224,8 +224,8 @@ describe('newer content in known files', () => {
   });
 
   test.each<readonly [string, Value]>([
-    ['batch format version 2', sealValue(Uint8Array.of(1, 2))],
-    ['protocol version 2', sealBatch(1, ballot, [encodeSubBatch(control, [raiseProtocol])])],
+    ['batch format version 3', sealValue(Uint8Array.of(1, 3))],
+    ['protocol version 3', sealBatch(1, ballot, [encodeSubBatch(control, [raiseProtocol])])],
   ])('a slot of %s stops the start, and is kept', async (text, value) => {
     const dataDir = copyData();
     const directory = join(dataDir, 'log');

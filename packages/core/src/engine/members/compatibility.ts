@@ -110,7 +110,10 @@ export class Compatibility implements Component {
   #deriveSettings(current: GroupSettings): GroupSettings {
     const lowest = this.#lowest;
     const versions = this.#areVotersKnown ? lowest : current;
-    const protocolVersion = Math.max(current.protocolVersion, versions.protocolVersion);
+    // Protocol version 2 adds only quotas of due work. A group without such work stays at version
+    // 1, so that it can still be rolled back.
+    const wanted = this.#deps.application.progress.dueCosts === undefined ? current : versions;
+    const protocolVersion = Math.max(current.protocolVersion, wanted.protocolVersion);
     // With releases, only a switch changes the version.
     const offered = this.local.release === undefined ? versions : current;
     const applicationVersion = Math.max(current.applicationVersion, offered.applicationVersion);

@@ -199,7 +199,7 @@ describe('a change of settings', () => {
 
   test('a replica stops if it does not support the new protocol version of its group', () => {
     const [, execute] = createRunner();
-    expect(() => execute({ protocolVersion: 2 })).toThrow(/runs protocol version 2, .* version 1/);
+    expect(() => execute({ protocolVersion: 3 })).toThrow(/runs protocol version 3, .* version 2/);
   });
 });
 
@@ -263,7 +263,11 @@ test('the group chooses the highest versions that all current voters support', (
   ]);
   const poller = { lastReplyOf: replies.get.bind(replies), hasStatusOf: replies.has.bind(replies) };
   const tracker = { membership: emptyMembership };
-  const compatibility = new Compatibility({ self: 1, poller, tracker } as never, newer);
+  const application = { progress: { dueCosts: [] } };
+  const compatibility = new Compatibility(
+    { self: 1, application, poller, tracker } as never,
+    newer,
+  );
   const versionsWith = (voters: number[], observers: number[] = []): number[] => {
     const members = [...voters, ...observers].map((id) => {
       const role = voters.includes(id) ? 'voter' : 'observer';
