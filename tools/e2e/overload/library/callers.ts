@@ -6,8 +6,8 @@ import type { shop } from './shop.ts';
 type Target = Pick<RslClient<typeof shop>, 'commands' | 'queries'>;
 
 export interface Load {
-  /** `order` is a command, `search` is a costly query, and `sold` is a cheap one. */
-  readonly call: 'order' | 'search' | 'sold';
+  /** `order` and `search` are a costly command and query. `ping` and `sold` are cheap ones. */
+  readonly call: 'order' | 'ping' | 'search' | 'sold';
   readonly timeoutMs: number;
   /** The most calls for one request. */
   readonly attempts: number;
@@ -60,6 +60,15 @@ export class Callers {
     await Promise.all(Array.from({ length: callers }, runCaller));
   }
 
+  /** Makes `count` patient calls at once, spread over the targets. */
+  async burst(name: 'hold' | 'step', count: number): Promise<void> {
+    const call = (_: unknown, i: number): Promise<void> =>
+      (this.#targets[i % this.#targets.length] as Target).commands[name](undefined, {
+        timeoutMs: 300_000,
+      });
+    await Promise.all(Array.from({ length: count }, call));
+  }
+
   /** Starts no more requests. */
   stop(): void {
     clearInterval(this.#arrivals);
@@ -104,7 +113,8 @@ export class Callers {
       if (call === 'order') {
         await target.commands.order({ id, item: 'apple', count: 1, callId }, { timeoutMs });
         this.#outcomes.set(callId, 'executed');
-      } else await target.queries[call](id, { timeoutMs });
+      } else if (call === 'ping') await target.commands.ping(undefined, { timeoutMs });
+      else await target.queries[call](id, { timeoutMs });
       this.#tally.latenciesMs.push(performance.now() - startMs);
       return true;
     } catch (error) {

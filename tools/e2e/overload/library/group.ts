@@ -58,8 +58,13 @@ export class ShopGroup {
     this.#cleanups.push(cleanup);
   }
 
-  startClients(clients: number): Promise<Child> {
-    return this.#fork({ id: (this.#lastId += 1), addresses: this.addresses, clients });
+  startClients(clients: number, sessionTtlMs = 30_000): Promise<Child> {
+    return this.#fork({
+      id: (this.#lastId += 1),
+      addresses: this.addresses,
+      clients,
+      sessionTtlMs,
+    });
   }
 
   statuses() {

@@ -18,6 +18,7 @@ export interface ClientSettings {
   readonly id: number;
   readonly addresses: readonly string[];
   readonly clients: number;
+  readonly sessionTtlMs: number;
 }
 
 const cell = new Int32Array(new SharedArrayBuffer(4));
@@ -41,7 +42,11 @@ function occupyThread(ms: number): void {
 
 async function startShop({ adminPort, ...options }: NodeSettings) {
   Object.assign(Atomics, { occupyThread });
-  const node = await startNode({ machine: shop, effects: { sendReceipt() {} }, ...options });
+  const node = await startNode({
+    machine: shop,
+    effects: { sendReceipt() {}, callStep: (_, { commands }) => commands.step() },
+    ...options,
+  });
   createServer(adminHandler(node)).listen(adminPort, '127.0.0.1');
   return Object.assign(new Callers(options.id, [node]), {
     createGroup: async () => void (await node.createGroup()),
@@ -51,8 +56,8 @@ async function startShop({ adminPort, ...options }: NodeSettings) {
 }
 export type NodeOperations = Awaited<ReturnType<typeof startShop>>;
 
-function startClients({ addresses, clients, id }: ClientSettings): Callers {
-  const targets = Array.from({ length: clients }, () => connect<typeof shop>({ addresses }));
+function startClients({ clients, id, ...options }: ClientSettings): Callers {
+  const targets = Array.from({ length: clients }, () => connect<typeof shop>(options));
   return new Callers(id, targets);
 }
 

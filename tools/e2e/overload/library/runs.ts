@@ -6,6 +6,7 @@ import { ShopGroup } from './group.ts';
 import { type Overload, overload } from './overload.ts';
 import { Report } from './report.ts';
 import { Source } from './source.ts';
+import { jobs, takeTurns } from './turns.ts';
 
 type Scenario = (group: ShopGroup, report: Report) => Promise<void>;
 
@@ -85,6 +86,14 @@ export const libraryRuns: Readonly<Record<string, () => Promise<void>>> = {
   // A call takes two round trips, which must be well below half of its timeout.
   'library/round-trip': defineOverload({ timeoutMs: 4_000 }, 300),
   'library/queries': defineOverload({ call: 'search' }),
+  ...Object.fromEntries(
+    Object.entries(jobs).flatMap(([name, job]) =>
+      [0, 60].map((roundTripMs) => [
+        `library/turns/${name}/${roundTripMs}ms`,
+        defineRun((group, report) => takeTurns(group, report, job), roundTripMs),
+      ]),
+    ),
+  ),
   'library/no-refusals/burst': defineRun(burst),
   'library/no-refusals/waiting-callers': defineRun(waitingCallers),
   'library/no-refusals/failover': defineRun(failover),

@@ -4,9 +4,16 @@ import { z } from 'zod';
 
 /** High enough that the group is the limit, and not the callers, at ten times its capacity. */
 export const costMs = 3;
+/** The cost of each step of a job, which a caller, a timer, an effect or a session may start. */
+export const jobStepMs = 50;
 
 /** A machine sees neither the clock nor the process's globals, so the process extends `Atomics`. */
-const work = (): void => Reflect.get(Atomics, 'occupyThread')(costMs);
+const work = (ms = costMs): void => Reflect.get(Atomics, 'occupyThread')(ms);
+
+function step(state: { steps: number }): void {
+  work(jobStepMs);
+  state.steps += 1;
+}
 
 export const shop = defineMachine({
   module: import.meta.url,
@@ -15,12 +22,15 @@ export const shop = defineMachine({
     sold: new Map<string, number>(),
     /** The ID of each executed call. All attempts at one order have different IDs. */
     callIds: [] as number[],
+    steps: 0,
+    /** The sessions whose end is a step. */
+    holders: new Set<string | undefined>(),
   }),
   schemas: {
     order: z.strictObject({ id: z.string(), item: z.string(), count: z.int(), callId: z.int() }),
   },
-  timers: { ship: timer<string>() },
-  effects: { sendReceipt: effect<string>() },
+  timers: { ship: timer<string>(), step: timer() },
+  effects: { sendReceipt: effect<string>(), callStep: effect<number>() },
   commands: {
     order({ callIds, orders, sold }, { callId, count, id, item }, { effects, timers }) {
       work();
@@ -32,6 +42,18 @@ export const shop = defineMachine({
       timers.after(5_000).ship(id);
     },
     ship: ({ orders }, id: string) => void orders.delete(id),
+    ping() {},
+    step,
+    hold: ({ holders }, _: undefined, { session }) => void holders.add(session),
+    planTimers(_, count: number, { timers }) {
+      for (let i = 0; i < count; i += 1) timers.after(500).step();
+    },
+    planEffects(_, count: number, { effects }) {
+      for (let i = 0; i < count; i += 1) effects.callStep(i);
+    },
+  },
+  sessionEnded(state, session) {
+    if (state.holders.delete(session)) step(state);
   },
   queries: {
     sold: ({ sold }, item: string) => sold.get(item) ?? 0,
@@ -40,5 +62,6 @@ export const shop = defineMachine({
       return orders.get(id);
     },
     callIds: ({ callIds }) => callIds,
+    steps: ({ steps }) => steps,
   },
 });

@@ -11,6 +11,7 @@ export interface Summary {
   readonly results: number;
   readonly perSecond: number;
   readonly medianMs: number;
+  readonly p99Ms: number;
   readonly slowestMs: number;
   readonly errors: Readonly<Record<string, number>>;
 }
@@ -52,7 +53,8 @@ export class Source {
     const results = latenciesMs.length;
     const perSecond = Math.round((1_000 * results) / elapsedMs);
     const [medianMs, slowestMs] = [median(latenciesMs), Math.max(0, ...latenciesMs)];
-    return { results, perSecond, medianMs, slowestMs, errors };
+    const p99Ms = latenciesMs.sort((a, b) => a - b)[Math.ceil(0.99 * results) - 1] ?? Number.NaN;
+    return { results, perSecond, medianMs, p99Ms, slowestMs, errors };
   }
 
   /** Sums up the calls that end in the next `ms`. */
