@@ -27,7 +27,7 @@ import {
 } from './releases/release-copies.ts';
 import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
-import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
+import type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
 import type { EffectHandlers, Effects } from './definition/effect.ts';
 import type {
   FailedWorkReplica,
@@ -95,8 +95,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   queries(replica: Pick<Replica, 'barrier' | 'confirm'>): Q;
   /**
    * Runs the pending effects whenever `replica` leads, until it stops, logs the work that is set
-   * aside, and narrows the blocks of skipped slots. `startNode` calls this method for you. Throws
-   * RSL_INVALID_OPTION if a function is missing, or on a second call.
+   * aside, and reports the guilty handler of a skipped slot. `startNode` calls this method for you.
+   * Throws RSL_INVALID_OPTION if a function is missing, or on a second call.
    */
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
   /** Returns the functions that list, retry and drop the work that is set aside. */

@@ -44,7 +44,7 @@ export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
 export { cache } from './guards/cache.ts';
 export { copyOf } from './state/view.ts';
 export { machineCodec } from './codec/machine-codec.ts';
-export type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
+export type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
 export {
   type Effect,
   effect,

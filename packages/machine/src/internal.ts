@@ -21,7 +21,7 @@ export { mixLeaf, mixPrimitive } from './state/checksum.ts';
 export type { ContainerKind } from './values/value-walker.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
-export { checkEffectHandlers } from './work/effect-runner.ts';
+export { checkEffectHandlers } from './effects/effect-runner.ts';
 export { workOf } from './work/pending-work.ts';
 export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
 export { decodeRecord, isSetAside, payloadOf, type WorkItem } from './work/work-item.ts';

@@ -11,14 +11,14 @@ export const watchAndEffectMutants: readonly Mutant[] = [
   },
   {
     name: 'P13: starts an effect without a linearizable barrier',
-    file: 'packages/machine/src/work/effect-runner.ts',
+    file: 'packages/machine/src/effects/reporter.ts',
     find: "replica.barrier('linearizable')",
     replace: "replica.barrier('local')",
     killer: 'packages/machine/test/integration/work/effects.test.ts',
   },
   {
     name: 'P13: completes an effect before its function has resolved',
-    file: 'packages/machine/src/work/effect-runner.ts',
+    file: 'packages/machine/src/effects/attempts.ts',
     find: 'await run();',
     replace: 'run().catch(() => {});',
     killer: 'packages/machine/test/integration/work/effects.test.ts',

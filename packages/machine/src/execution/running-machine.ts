@@ -43,7 +43,7 @@ import {
   type EffectRunner,
   LeaderEffectRunner,
   type RunEffectsOptions,
-} from '../work/effect-runner.ts';
+} from '../effects/effect-runner.ts';
 import { tooManyFailedSessionsError, tooManyWaitingSessionsError } from '../work/limits.ts';
 import { PendingWork, sessionHook } from '../work/pending-work.ts';
 import {

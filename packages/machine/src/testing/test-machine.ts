@@ -18,7 +18,7 @@ import { callsByName } from '../definition/calls.ts';
 import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition/definition.ts';
 import { type Subscriber, Watchers } from '../definition/watchers.ts';
-import { checkEffectHandlers } from '../work/effect-runner.ts';
+import { checkEffectHandlers } from '../effects/effect-runner.ts';
 import type { EffectHandlers } from '../definition/effect.ts';
 import { createSetAside, type FailedWorkReplica, type SetAside } from '../execution/failed-work.ts';
 import {

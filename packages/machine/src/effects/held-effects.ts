@@ -4,7 +4,7 @@
  * confirmation share the next one. An instance serves one leadership, which a loaded snapshot ends.
  */
 import type { Replica } from '@rsl/core';
-import type { WorkItem } from './work-item.ts';
+import type { WorkItem } from '../work/work-item.ts';
 
 interface HeldEffectsOptions {
   readonly replica: Pick<Replica, 'confirm'>;

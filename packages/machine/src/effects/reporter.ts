@@ -1,6 +1,11 @@
 /** Proposes updates of pending work in order, and repeats each until it has executed. */
 import type { Clock, Replica } from '@rsl/core';
-import { firstReportOf, proposeReport, type ReportTarget, type Update } from './work-commands.ts';
+import {
+  firstReportOf,
+  proposeReport,
+  type ReportTarget,
+  type Update,
+} from '../work/work-commands.ts';
 
 type ReporterReplica = ReportTarget & Pick<Replica, 'ended'>;
 
@@ -19,6 +24,22 @@ export const pause = (clock: Clock, ended: AbortSignal): Promise<void> =>
     const stop = clock.everyMs(pauseMs, end);
     ended.addEventListener('abort', end);
   });
+
+/** Repeats a linearizable barrier until it succeeds, is no longer needed, or the replica ends. */
+export async function awaitBarrier(
+  replica: Pick<Replica, 'barrier' | 'ended'>,
+  clock: Clock,
+  isNeeded: () => boolean,
+): Promise<void> {
+  while (isNeeded() && !replica.ended.aborted) {
+    try {
+      await replica.barrier('linearizable');
+      return;
+    } catch {
+      await pause(clock, replica.ended);
+    }
+  }
+}
 
 export class Reporter {
   readonly #replica: ReporterReplica;
@@ -41,6 +62,12 @@ export class Reporter {
 
   add(update: Update): void {
     if (this.#updates.push(update) === 1) this.#clock.defer(() => void this.#proposeAll());
+  }
+
+  /** Shortens a text so that an update with it fits into a report. */
+  fitText(text: string): string {
+    // A character takes at most three bytes.
+    return text.slice(0, Math.floor((this.#replica.limits.commandBytesMax - 24) / 3));
   }
 
   /** Resolves once the updates so far have executed on this replica, or the replica has ended. */

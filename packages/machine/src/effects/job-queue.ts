@@ -15,7 +15,7 @@ import type { Effect } from '../definition/effect.ts';
 import { isRetry, type Job, needsReport, startsBefore } from './job.ts';
 import { type QuotaRules, Quotas } from './quotas.ts';
 import { ReportWindow, windowMs } from './report-window.ts';
-import { payloadOf, type WorkItem } from './work-item.ts';
+import { payloadOf, type WorkItem } from '../work/work-item.ts';
 
 /** The quota of the jobs that have hung. Those of keys have a prefix. */
 const hungQuota = 'hung';
