@@ -155,8 +155,5 @@ function describeBlocks(handler: string | undefined): string {
     handler === undefined
       ? `${lift}, unless a member knows which handler was running`
       : `the group has resumed, and those of ${handler} until ${lift}`;
-  return (
-    `Their retries are blocked until ${until}. Calls with other arguments run, and may stop the ` +
-    'group again, unless all members have been restarted with the fix.'
-  );
+  return `Their handlers are blocked, for all arguments, until ${until}.`;
 }

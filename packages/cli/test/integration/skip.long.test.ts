@@ -56,7 +56,7 @@ test(
     group.app.write({ 'work.js': fixedWork });
     await group.deploy();
     const { stdout } = await group.rsl('skip');
-    expect(stdout).toContain('Calls with other arguments run, and may stop the group again');
+    expect(stdout).toContain('Their handlers are blocked, for all arguments');
     await expect.poll(() => pack(-1), { timeout: 60_000 }).toBeTypeOf('number');
     await stopCalling();
   },

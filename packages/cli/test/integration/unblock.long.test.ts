@@ -3,7 +3,7 @@ import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { expect, test } from 'vitest';
 import { connectTo, machineSource } from '@rsl/fixtures/node/stuck-slot.ts';
 
-test('an innocent command that shares two skipped slots works again', async () => {
+test('an innocent command of a skipped slot runs by itself, and the guilty one once unblocked', async () => {
   const group = await SupervisedGroup.create();
   const work = 'export function work(n) { while (n > 0); }';
   group.app.write({ 'machine.js': machineSource, 'work.js': work });
@@ -21,15 +21,16 @@ test('an innocent command that shares two skipped slots works again', async () =
     await poll(async () => (await status()).stdout).toContain('slot-stuck');
     expect((await group.rsl('skip')).stdout).toMatch(/\(\d+ of add, 1 of pack\)/);
     await poll(() => call('add', 7)).toBeTypeOf('number');
+
+    await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
+    await poll(async () => (await status()).stdout).toMatch(
+      /\(command pack in slot \d+\).*unblock NAME/,
+    );
+    await expect(group.rsl('unblock', 'add')).rejects.toThrow('the blocked ones are: pack');
+    const { stdout } = await group.rsl('unblock', 'pack');
+    expect(stdout).toMatch(/^Unblocked pack: its calls since slot \d+\./);
   }
 
-  await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
-  await poll(async () => (await status()).stdout).toMatch(
-    /\(command pack in slot \d+, command pack only with its arguments in slot \d+\).*unblock NAME/,
-  );
-  await expect(group.rsl('unblock', 'add')).rejects.toThrow('the blocked ones are: pack');
-  const { stdout } = await group.rsl('unblock', 'pack');
-  expect(stdout).toMatch(/^Unblocked pack: its calls since slot \d+, its calls since slot \d+\./);
   expect(await call('pack', 0)).toBeTypeOf('number');
   await poll(async () => (await status()).stdout).not.toContain('calls-blocked');
 }, 300_000);

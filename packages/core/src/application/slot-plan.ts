@@ -122,6 +122,10 @@ export class SlotPlan implements Batch {
     return this.settings.applicationVersion;
   }
 
+  get protocolVersion(): number {
+    return this.settings.protocolVersion;
+  }
+
   get memoryBytesMax(): number {
     return this.settings.memoryBytesMax;
   }

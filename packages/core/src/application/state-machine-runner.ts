@@ -524,7 +524,8 @@ export class StateMachineRunner {
     this.skippedBatches += 1;
     const endedSessions = [...this.#plan.closedSessions, ...expired].map(({ id }) => id);
     const commands = this.#skippedOffline.includes(slot) ? undefined : this.#listCommands();
-    this.#machine.slotSkipped?.(endedSessions, this.#copyContext(), commands);
+    const context = { ...this.#copyContext(), protocolVersion: this.#plan.protocolVersion };
+    this.#machine.slotSkipped?.(endedSessions, context, commands);
   }
 
   #listCommands(): Uint8Array[] {

@@ -27,6 +27,8 @@ export interface SlotContext {
   readonly requestSnapshot: () => void;
   /** Only for a machine with `open`: the `StoredPosition.history` of the state after this slot. */
   readonly history?: string | undefined;
+  /** Only for `execute` and `slotSkipped`: the group's protocol version. Absent means 1. */
+  readonly protocolVersion?: number | undefined;
   /** Absent if the leader has set no quotas for this slot; see `StateMachine.hasDueWork`. */
   readonly quotas?: DueWorkQuotas | undefined;
 }

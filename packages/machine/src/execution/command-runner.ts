@@ -96,7 +96,7 @@ export class CommandRunner {
         continue; // The command would have run no handler.
       }
       const known = calls.filter(({ name }) => this.#active.commands.find(name) !== undefined);
-      this.#work.blockCalls(known, slot.slot);
+      this.#work.blockCalls(known, slot);
     }
   }
 
@@ -197,7 +197,7 @@ export class CommandRunner {
     results: BatchResults,
     origin: Origin = 'call',
   ) {
-    if (this.#blocklist.blocks.length > 0 && this.#tryRefuseBlocked(handler, args, results))
+    if (this.#blocklist.blocks.length > 0 && this.#tryRefuseBlocked(handler, args, batch, results))
       return callFailed;
     if (this.#meter.isRefused(handler)) {
       this.callCount += 1;
@@ -243,8 +243,13 @@ export class CommandRunner {
     this.#work.keepHeader();
   }
 
-  #tryRefuseBlocked({ name }: Handler, args: unknown, results: BatchResults): boolean {
-    const block = this.#blocklist.findForCall({ name, args });
+  #tryRefuseBlocked(
+    { name }: Handler,
+    args: unknown,
+    batch: Batch,
+    results: BatchResults,
+  ): boolean {
+    const block = this.#blocklist.findForCall({ name, args }, batch);
     if (block === undefined) return false;
     this.callCount += 1;
     pushBlocked(block, this.#codec, results, this.#work.earlyBlocks !== undefined);

@@ -76,7 +76,7 @@ export class TimerRunner {
   #run(timer: WorkItem, batch: Batch): void {
     const transactions = this.#transactions;
     transactions.addToChecksum(mixPrimitive(0, timer.id));
-    const block = this.#work.blocklist.findForTimer(timer.name);
+    const block = this.#work.blocklist.findForTimer(timer.name, batch);
     if (block !== undefined) return this.#onBlocked(timer, block, batch);
     try {
       transactions.run({ timer }, batch, (state) => {
@@ -98,7 +98,7 @@ export class TimerRunner {
 
   endSession(session: SessionId, slot: SlotContext): void {
     const run = (state: object): void => this.#handlers.sessionEnded(state, session, slot);
-    const block = this.#work.blocklist.findForTimer(sessionHook);
+    const block = this.#work.blocklist.findForTimer(sessionHook, slot);
     if (block !== undefined)
       return this.#onBlocked(this.#work.createSessionItem(session, slot.timeMs), block, slot);
     const meter = slot.quotas && (this.#sessionMeter ??= slot.quotas.createMeter());

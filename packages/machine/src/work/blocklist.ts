@@ -1,56 +1,41 @@
 /**
- * Keeps the calls and timers of a slot that an operator has skipped from stopping the group again
- * in a later slot. A skip blocks all handlers of its slot, because the log does not say which one
- * was running. A member that has ended in the slot then reports the *guilty* one, which lifts the
- * other blocks. The list is replicated state, and a switch of releases clears it. See
- * docs/decisions/0017-skipped-slots.md.
+ * Keeps the handlers of a slot that an operator has skipped from stopping the group again in a
+ * later slot. A skip blocks all handlers of its slot, because the log does not say which one was
+ * running. A member that has ended in the slot then reports the *guilty* one, which lifts the other
+ * blocks. A block covers all calls and timers of its handler. The list is replicated state, and a
+ * switch of releases clears it. See docs/decisions/0017-skipped-slots.md.
  */
-import { createHash } from 'node:crypto';
-import type { Slot } from '@rsl/core';
+import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';
-import { type Block, toPayload } from './work-item.ts';
-
-/** A command that was skipped with more distinct arguments stays blocked for all arguments. */
-export const digestsMax = 256;
-
-export function digestOf(args: unknown): string {
-  try {
-    return createHash('sha256').update(toPayload(args), 'latin1').digest('base64').slice(0, 16);
-  } catch {
-    // A command that was proposed as raw bytes may exceed the limits of the encoder.
-    return 'unencodable';
-  }
-}
-
-export const covers = ({ digests, isNarrowed }: Block, args: unknown): boolean =>
-  !isNarrowed || digests.includes(digestOf(args));
+import { covers, digestsWith, isVersion1 } from './version-1-blocks.ts';
+import type { Block } from './work-item.ts';
 
 export class Blocklist {
   /** At most one for each kind, name and slot. A change replaces the array, and no block in it. */
   blocks: readonly Block[] = [];
 
-  findForTimer(name: string): Block | undefined {
-    return this.blocks.find((block) => block.kind === 'timer' && block.name === name);
-  }
-
-  /** Returns the block that refuses a call, if any. */
-  findForCall({ args, name }: Invocation): Block | undefined {
+  /** Returns the block that keeps a timer or `sessionEnded` from running in `slot`, if any. */
+  findForTimer(name: string, slot: SlotContext): Block | undefined {
     return this.blocks.find(
-      (block) => block.kind === 'call' && block.name === name && covers(block, args),
+      (block) =>
+        block.name === name &&
+        (block.kind === 'timer' ||
+          (block.kind === 'call' && !block.isNarrowed && !isVersion1(slot))),
     );
   }
 
-  /** Blocks every call of the command, until `narrowThrough` limits that to this argument. */
-  addCall({ args, name }: Invocation, slot: Slot): void {
-    const blocks = this.blocks.filter((block) => block.kind === 'call' && block.name === name);
-    const old = blocks.find((block) => block.slot === slot);
-    const digest = digestOf(args);
-    if (old?.digests.length === 0 || old?.digests.includes(digest)) return;
-    // If a narrowed block has not prevented this skip, other arguments may stop the group too.
-    const earlier = blocks.filter((block) => block !== old);
-    const hasEscaped = earlier.length > 0 && !earlier.some((block) => covers(block, args));
-    const staysWide = hasEscaped || old?.digests.length === digestsMax;
-    this.#put('call', name, slot, staysWide ? [] : [...(old?.digests ?? []), digest]);
+  /** Returns the block that refuses a call in `slot`, if any. */
+  findForCall({ args, name }: Invocation, slot: SlotContext): Block | undefined {
+    return this.blocks.find(
+      (block) =>
+        block.name === name &&
+        (block.kind === 'call' ? covers(block, args) : block.kind === 'timer' && !isVersion1(slot)),
+    );
+  }
+
+  addCall(call: Invocation, skipped: SlotContext): void {
+    const digests = isVersion1(skipped) ? digestsWith(call, skipped.slot, this.blocks) : [];
+    if (digests !== undefined) this.#put('call', call.name, skipped.slot, digests);
   }
 
   addTimer(name: string, slot: Slot): void {
@@ -77,17 +62,4 @@ export class Blocklist {
       block.slot === slot ? { ...block, isGuilty: true } : block,
     );
   }
-
-  /** The last skipped slot with a block that `narrowThrough` would change, or 0. */
-  get narrowableThrough(): Slot {
-    return this.blocks.findLast(canNarrow)?.slot ?? 0;
-  }
-
-  narrowThrough(slot: Slot): void {
-    this.blocks = this.blocks.map((block) =>
-      canNarrow(block) && block.slot <= slot ? { ...block, isNarrowed: true } : block,
-    );
-  }
 }
-
-const canNarrow = ({ digests, isNarrowed }: Block): boolean => !isNarrowed && digests.length > 0;

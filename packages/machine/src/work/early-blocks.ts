@@ -6,7 +6,8 @@
 import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';
 import { GuardError } from '../guards/guard-error.ts';
-import { type Blocklist, covers, digestOf, digestsMax } from './blocklist.ts';
+import type { Blocklist } from './blocklist.ts';
+import { covers, digestOf, digestsMax } from './version-1-blocks.ts';
 import type { Block } from './work-item.ts';
 
 export type OverrunKind = Exclude<Block['kind'], 'call' | 'timer'>;
@@ -25,7 +26,7 @@ export class EarlyBlocks {
     this.#list = list;
   }
 
-  addCall({ args, name }: Invocation, slot: Slot): void {
+  addCall({ args, name }: Invocation, { slot }: SlotContext): void {
     const old = this.#find('call', name);
     const digest = digestOf(args);
     if (old?.digests.length === 0 || old?.digests.includes(digest)) return;

@@ -3,7 +3,7 @@
  * they failed. They are replicated state: every replica changes them in the same way in the same
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
-import type { Backlogs, SessionId, Slot } from '@rsl/core';
+import type { Backlogs, SessionId, Slot, SlotContext } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import type { WorkStore } from '../definition/store.ts';
@@ -20,6 +20,7 @@ import {
   workLimitsOf,
 } from './limits.ts';
 import { isGuilty } from './suspects.ts';
+import { narrowedThrough } from './version-1-blocks.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {
   changedItem,
@@ -271,7 +272,7 @@ export class PendingWork {
   }
 
   /** Blocks the calls of a slot that an operator has skipped. */
-  blockCalls(calls: readonly Invocation[], slot: Slot): void {
+  blockCalls(calls: readonly Invocation[], slot: SlotContext): void {
     for (const call of calls) (this.earlyBlocks ?? this.blocklist).addCall(call, slot);
     if (calls.length > 0) this.keepHeader();
   }
@@ -305,7 +306,7 @@ export class PendingWork {
   /** Applies an update from a report. Returns false if it does not apply to its item. */
   apply([kind, id, value]: Update, timeMs: number): boolean {
     if (kind === updateKinds.narrowed) {
-      this.blocklist.narrowThrough(id);
+      this.blocklist.blocks = narrowedThrough(id, this.blocklist.blocks);
       return true;
     }
     if (kind === updateKinds.blamed) return this.#blame(value as string, id, timeMs);

@@ -21,7 +21,7 @@ export const updateKinds = {
   // From an operator. The value is unused.
   retried: 6,
   dropped: 7,
-  // From the leader; see `Blocklist.narrowThrough`. The ID is a slot, and the value is unused.
+  // Only from an earlier version of RSL; see version-1-blocks.ts. The ID is a slot.
   narrowed: 8,
   // Like `described` and `dropped`, for an effect that is failing instead of set aside.
   describedFailing: 9,

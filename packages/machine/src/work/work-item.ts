@@ -169,11 +169,11 @@ const blockKinds = ['call', 'timer', 'call-overrun', 'timer-overrun'] as const;
 
 /** Keeps a handler from running, because it may have stopped the group in `slot`. */
 export interface Block {
-  /** Blocked calls are refused. Blocked timers, which include `sessionEnded`, are set aside. */
+  /** How the slot would have run the handler. `sessionEnded` counts as a timer. */
   readonly kind: (typeof blockKinds)[number];
   readonly name: string;
   readonly slot: number;
-  /** The hashes of the suspect arguments. Empty if the block is never narrowed. */
+  /** Hashes of arguments, which only protocol version 1 writes; see version-1-blocks.ts. */
   readonly digests: readonly string[];
   /** True if only the arguments in `digests` are blocked. */
   readonly isNarrowed: boolean;

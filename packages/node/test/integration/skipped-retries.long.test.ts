@@ -21,8 +21,11 @@ const main = `
     await run('a');
     for (let n = 0; n < 4; n++) void attempt(n);
   } else if (options.id === 1) {
-    for (let n = 4; (await run('aa')) === 'RSL_SLOT_SKIPPED'; await sleep(10))
-      void attempt(isFixed ? n++ : 0);
+    // Without the fix, the command stays blocked.
+    for (let n = 4; (await run('aa')) === 'RSL_SLOT_SKIPPED' && (isFixed || n < 30);) {
+      void attempt(n++);
+      await sleep(10);
+    }
     const retry = await attempt(0);
     const values = (await node.queries.read(undefined, patiently)).filter(Boolean);
     console.log(JSON.stringify({ retry, values }));
@@ -66,7 +69,7 @@ test.each([
   await poll('stdout').toContain('\n');
   await killRepaired();
   const retry = isFixed ? false : 'RSL_SLOT_SKIPPED';
-  expect(JSON.parse(output.stdout)).toEqual({ retry, values: ['a', 'aa'] });
+  expect(JSON.parse(output.stdout)).toEqual({ retry, values: isFixed ? ['a', 'aa'] : ['a'] });
 
   // The replay fails or hangs unless it refuses the same calls.
   const rsl = packagePath('rsl', 'dist/production/main.js');

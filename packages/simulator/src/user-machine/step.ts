@@ -29,8 +29,9 @@ export interface Step {
  * replayed later.
  */
 export function contextOf(context: SlotContext): SlotContext {
-  const { live, memoryBytesMax, quotas, slot, timeMs, version } = context;
-  return { live, memoryBytesMax, quotas, slot, timeMs, version, requestSnapshot: () => {} };
+  const { live, memoryBytesMax, protocolVersion, quotas, slot, timeMs, version } = context;
+  const settings = { memoryBytesMax, protocolVersion, version };
+  return { ...settings, live, quotas, slot, timeMs, requestSnapshot: () => {} };
 }
 
 /**

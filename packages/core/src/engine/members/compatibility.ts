@@ -110,8 +110,8 @@ export class Compatibility implements Component {
   #deriveSettings(current: GroupSettings): GroupSettings {
     const lowest = this.#lowest;
     const versions = this.#areVotersKnown ? lowest : current;
-    // Protocol version 2 adds only quotas of due work. A group without such work stays at version
-    // 1, so that it can still be rolled back.
+    // Protocol version 2 changes only how due work is limited and blocked. A group without such
+    // work stays at version 1, so that it can still be rolled back.
     const wanted = this.#deps.application.progress.dueCosts === undefined ? current : versions;
     const protocolVersion = Math.max(current.protocolVersion, wanted.protocolVersion);
     // With releases, only a switch changes the version.

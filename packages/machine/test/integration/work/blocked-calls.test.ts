@@ -3,7 +3,7 @@ import { silentLogger } from '@rsl/core';
 import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, timer } from '@rsl/machine';
 import { definitionOf, encodeReport, updateKinds, withCopies } from '@rsl/machine/internal';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 
 const machine = defineMachine({
   state: () => ({ ran: [] as string[] }),
@@ -20,7 +20,8 @@ const machine = defineMachine({
   },
   sessionEnded: ({ ran }) => void ran.push('sessionEnded'),
 });
-const startSolo = () => new Solo(withReleases(machine, machine).create());
+const startSolo = (protocolVersion = 2) =>
+  Object.assign(new Solo(withReleases(machine, machine).create()), { protocolVersion });
 type Started = ReturnType<typeof startSolo>;
 
 /** Skips a slot with these arguments for each command, and returns the slot. */
@@ -54,60 +55,48 @@ const replicaOf = (solo: Started) =>
   }) as never;
 const setAsideOf = (solo: Started) => solo.machine.setAside(replicaOf(solo));
 
-test('a block covers all arguments, then the skipped ones, and ends with a switch', async () => {
+test('a block covers all arguments, cannot be narrowed, and ends with a switch', async () => {
   const first = startSolo();
-  skip(first, { pack: [0, -1] });
-  expect(await first.commands.ship(0)).toBe(0);
+  blame(first, skip(first, { pack: [0, -1], ship: [0] }), 'pack');
+  narrow(first);
+  const solo = await startSolo().restoreFrom(first);
+  expect(blocksOf(solo)).toBe('command pack in slot 1');
+  for (const size of [0, 1]) await expect(solo.commands.pack(size)).rejects.toEqual(blocked);
+  expect(await solo.commands.ship(0)).toBe(0);
 
-  const second = await startSolo().restoreFrom(first);
-  await expect(second.commands.pack(1)).rejects.toEqual(blocked);
-  expect(blocksOf(second)).toBe('command pack in slot 1');
-  narrow(second);
-
-  const third = await startSolo().restoreFrom(second);
-  expect(blocksOf(third)).toBe('command pack only with its arguments in slot 1');
-  expect(await third.commands.pack(1)).toBe(1);
-  for (const size of [0, -1]) await expect(third.commands.pack(size)).rejects.toEqual(blocked);
-
-  third.switchTo(0);
-  expect(await third.commands.pack(0)).toBe(0);
-  expect(third.machine.alarms).toEqual([]);
+  solo.switchTo(0);
+  expect(await solo.commands.pack(0)).toBe(0);
+  expect(solo.machine.alarms).toEqual([]);
 });
 
 test.each([
-  ['a second skip', [[0], [-1]]],
-  ['a skip of too many arguments', [tooMany]],
-])('after %s, only the guilty command is blocked, for all arguments', async (_, slots) => {
+  [2, ['remind']],
+  [1, ['expire', 'remind']],
+])('under protocol version %i, a skipped call of expire lets the timers %j run', async (v, ran) => {
+  const solo = startSolo(v);
+  blame(solo, skip(solo, { expire: [0] }), 'expire');
+  await solo.commands.schedule();
+  solo.execute();
+  expect(solo.machine.state.ran).toEqual(ran);
+});
+
+test('a guilty timer blocks the calls of its command, until it is retried', async () => {
   const solo = startSolo();
-  for (const sizes of slots) {
-    const slot = skip(solo, { pack: sizes, ship: sizes });
-    narrow(solo);
-    blame(solo, slot, 'pack');
-  }
-  const restored = await startSolo().restoreFrom(solo);
-  await expect(restored.commands.pack(1)).rejects.toEqual(blocked);
-  for (const size of [0, -1, 1]) expect(await restored.commands.ship(size)).toBe(size);
+  await solo.commands.schedule();
+  blame(solo, skip(solo), 'expire');
+  await expect(solo.commands.expire()).rejects.toEqual(blocked);
+  await solo.commands.remind();
+  await setAsideOf(solo).retry('all');
+  await solo.commands.expire();
+  expect(solo.machine.alarms).toEqual([]);
 });
 
 test('a command that is innocent in a second slot keeps its block from the first', async () => {
   const solo = startSolo();
   blame(solo, skip(solo, { pack: [0] }), 'pack');
-  narrow(solo);
-  const slot = skip(solo, { pack: [0, 1], ship: [1] });
+  const slot = skip(solo, { pack: [1], ship: [1] });
   blame(solo, slot, 'ship');
-  const first = 'command pack only with its arguments in slot 1';
-  expect(blocksOf(solo)).toBe(`${first}, command ship in slot ${slot}`);
-  expect(await solo.commands.pack(1)).toBe(1);
-  await expect(solo.commands.pack(0)).rejects.toEqual(blocked);
-});
-
-test('a retry that was blocked anyway does not widen the block in a second skip', async () => {
-  const solo = startSolo();
-  for (let i = 0; i < 2; i += 1) {
-    skip(solo, { pack: [0] });
-    narrow(solo);
-  }
-  expect(await solo.commands.pack(1)).toBe(1);
+  expect(blocksOf(solo)).toBe(`command pack in slot 1, command ship in slot ${slot}`);
 });
 
 test('the first report for a slot wins, also after a snapshot', async () => {
@@ -208,4 +197,83 @@ test('an operator lifts all blocks of one name, and no others', async () => {
   expect(await unblock('expire')).toEqual(['timer', 'call'].map((kind) => ({ kind, slot: 2 })));
   expect(await solo.commands.pack(0)).toBe(0);
   await expect(unblock('pack')).rejects.toEqual(errorWith('RSL_INVALID_OPTION', 'are: remind'));
+});
+
+describe('under protocol version 1, where an earlier version of RSL may lead', () => {
+  test('a block covers all arguments, then the skipped ones, and ends with a switch', async () => {
+    const first = startSolo(1);
+    skip(first, { pack: [0, -1] });
+    expect(await first.commands.ship(0)).toBe(0);
+
+    const second = await startSolo(1).restoreFrom(first);
+    await expect(second.commands.pack(1)).rejects.toEqual(blocked);
+    expect(blocksOf(second)).toBe('command pack in slot 1');
+    narrow(second);
+
+    const third = await startSolo(1).restoreFrom(second);
+    expect(blocksOf(third)).toBe('command pack only with its arguments in slot 1');
+    expect(await third.commands.pack(1)).toBe(1);
+    for (const size of [0, -1]) await expect(third.commands.pack(size)).rejects.toEqual(blocked);
+
+    third.switchTo(0);
+    expect(await third.commands.pack(0)).toBe(0);
+    expect(third.machine.alarms).toEqual([]);
+  });
+
+  test.each([
+    ['a second skip', [[0], [-1]]],
+    ['a skip of too many arguments', [tooMany]],
+  ])('after %s, only the guilty command is blocked, for all arguments', async (_, slots) => {
+    const solo = startSolo(1);
+    for (const sizes of slots) {
+      const slot = skip(solo, { pack: sizes, ship: sizes });
+      narrow(solo);
+      blame(solo, slot, 'pack');
+    }
+    const restored = await startSolo(1).restoreFrom(solo);
+    await expect(restored.commands.pack(1)).rejects.toEqual(blocked);
+    for (const size of [0, -1, 1]) expect(await restored.commands.ship(size)).toBe(size);
+  });
+
+  test('a command that is innocent in a second slot keeps its block from the first', async () => {
+    const solo = startSolo(1);
+    blame(solo, skip(solo, { pack: [0] }), 'pack');
+    narrow(solo);
+    const slot = skip(solo, { pack: [0, 1], ship: [1] });
+    blame(solo, slot, 'ship');
+    const first = 'command pack only with its arguments in slot 1';
+    expect(blocksOf(solo)).toBe(`${first}, command ship in slot ${slot}`);
+    expect(await solo.commands.pack(1)).toBe(1);
+    await expect(solo.commands.pack(0)).rejects.toEqual(blocked);
+  });
+
+  test('a retry that was blocked anyway does not widen the block in a second skip', async () => {
+    const solo = startSolo(1);
+    for (let i = 0; i < 2; i += 1) {
+      skip(solo, { pack: [0] });
+      narrow(solo);
+    }
+    expect(await solo.commands.pack(1)).toBe(1);
+  });
+
+  test('a guilty timer blocks no call', async () => {
+    const solo = startSolo(1);
+    await solo.commands.schedule();
+    blame(solo, skip(solo), 'expire');
+    await expect(solo.commands.expire()).resolves.toBeUndefined();
+  });
+
+  test('a narrowed block stays so under version 2, until the next skip', async () => {
+    const first = startSolo(1);
+    skip(first, { expire: [0] });
+    narrow(first);
+    const solo = await startSolo().restoreFrom(first);
+    await expect(solo.commands.expire(0 as never)).rejects.toEqual(blocked);
+    await solo.commands.expire();
+    await solo.commands.schedule();
+    solo.execute();
+    expect(solo.machine.state.ran).toEqual(['expire', 'expire', 'remind']);
+    skip(solo, { expire: [0] });
+    await expect(solo.commands.expire()).rejects.toEqual(blocked);
+  });
 });
