@@ -217,8 +217,8 @@ export interface MachineDefinition<
     >
   >;
   /**
-   * Runs when a session is closed or expires, so that state tied to it can be deleted. A call that
-   * throws is undone and set aside, as a timer is.
+   * Runs when a session is closed or expires, so that state tied to it can be deleted. If many end
+   * together, some calls run in later slots. A call that throws is undone and set aside.
    */
   readonly sessionEnded?: (
     state: S,

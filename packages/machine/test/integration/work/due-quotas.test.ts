@@ -195,7 +195,7 @@ test('a slot without quotas runs 128 timers', () => {
   expect(instance.state.ran).toBe(128);
 });
 
-test('only a group with timers or sessionEnded moves to quotas and protocol version 2', async () => {
+test('only a group with timers or sessionEnded moves to protocol version 2', async () => {
   const group = await new MachineGroup(machine).createGroup();
   await until('protocol version 2', () => group.replica(1).status().settings.protocolVersion === 2);
   await group
