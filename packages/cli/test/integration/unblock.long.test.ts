@@ -3,7 +3,7 @@ import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { expect, test } from 'vitest';
 import { connectTo, machineSource } from '@rsl/fixtures/node/stuck-slot.ts';
 
-test('an innocent command of a skipped slot runs by itself, and the guilty one once unblocked', async () => {
+test('an innocent command runs again by itself, and the guilty one once unblocked', async () => {
   const group = await SupervisedGroup.create();
   const work = 'export function work(n) { while (n > 0); }';
   group.app.write({ 'machine.js': machineSource, 'work.js': work });
