@@ -5,6 +5,7 @@
 import {
   type Batch,
   type BatchResults,
+  type OverloadedError,
   type Role,
   RslError,
   type SlotContext,
@@ -79,6 +80,11 @@ export class KeyValueMachine implements StateMachine {
 
   get lastBatchCommands(): number {
     return this.#executor.commandsInSlot;
+  }
+
+  /** `listener` is called for each read that is refused for overload. The replica counts writes. */
+  onReadRefused(listener: (error: OverloadedError) => void): void {
+    this.#executor.onReadRefused = listener;
   }
 
   get hasWaitingClients(): boolean {

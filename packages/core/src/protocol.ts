@@ -12,7 +12,7 @@ export { imageLayout } from './application/image.ts';
 export type { Capabilities } from './codec/status-codec.ts';
 export { OutcomeCollector } from './codec/recorded-outcomes.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
-export { ExceptionLogLimit } from './errors/exception-log-limit.ts';
+export { LogLimit, type LogLimitOptions } from './errors/log-limit.ts';
 export {
   abortedError,
   commandTooLargeError,

@@ -6,7 +6,7 @@
  */
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export { PauseTolerantClock, tickMs } from './connection/pause-tolerant-clock.ts';
-export { RateLimitedLog } from './connection/rate-limited-log.ts';
+export { TransportLog } from './connection/transport-log.ts';
 export {
   closeUnusedResolver,
   enableLookupProcess,

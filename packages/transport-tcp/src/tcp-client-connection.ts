@@ -22,6 +22,7 @@ import {
   describeClientRefusal,
   describeOtherVersion,
 } from './client-handshake.ts';
+import { LargeFrameWindow } from './large-frame-window.ts';
 import type { Inbound } from './protocol-detector.ts';
 import type { TlsSession } from './tls/session.ts';
 
@@ -41,6 +42,8 @@ export interface ClientConnectionOwner {
 
 /** The traffic, in both directions, that a client may cause before it has logged in. */
 const loginBytesMax = 8 * 1024;
+/** No pong arrives while reading is paused. After this long, large frames stop waiting for one. */
+const pausedMsMax = 100;
 
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
@@ -56,6 +59,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #phase: 'dialing' | 'open' | 'closed' = 'dialing';
   #frameBytesMax: number;
   #isAwaitingLogin = false;
+  /** Undefined until the first call of `sendLarge`. */
+  #window: LargeFrameWindow | undefined;
+  #isAwaitingWindow = false;
+  #pausedAtMs = Infinity;
 
   /** `inbound` is set on the replica's end, and has the result of the listener's TLS checks. */
   constructor(remote: string, owner: ClientConnectionOwner, inbound?: Inbound) {
@@ -120,6 +127,35 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     return this.#phase === 'open' && this.#queue?.send(parts) === true;
   }
 
+  sendLarge(parts: readonly Uint8Array[]): boolean {
+    const [connection, queue] = [this.#connection, this.#queue];
+    if (this.#phase !== 'open' || connection === undefined || queue === undefined) return false;
+    const window = (this.#window ??= new LargeFrameWindow(
+      () => this.#owner.context.time.readRealMs(),
+      () => connection.pingAfter(queue),
+    ));
+    if (this.#isPausedForLong) return this.send(parts);
+    this.#isAwaitingWindow ||= window.isFull;
+    if (window.isFull || !this.send(parts)) return false;
+    window.onSent(parts.reduce((sum, { length }) => sum + length, 0));
+    return true;
+  }
+
+  get #isPausedForLong(): boolean {
+    return this.#owner.context.time.nowMs - this.#pausedAtMs >= pausedMsMax;
+  }
+
+  onPong(number: number): void {
+    this.#window?.onPong(number);
+    this.#drainIfWindowHasRoom();
+  }
+
+  #drainIfWindowHasRoom(): void {
+    if (!this.#isAwaitingWindow || this.#window?.isFull || this.#phase !== 'open') return;
+    this.#isAwaitingWindow = false;
+    this.#events?.drain();
+  }
+
   memberIdsIn(group: string): readonly number[] {
     return this.#connection?.security?.memberIdsIn(group) ?? [];
   }
@@ -138,10 +174,12 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   }
 
   pause(): void {
+    this.#pausedAtMs = Math.min(this.#pausedAtMs, this.#owner.context.time.nowMs);
     if (this.#phase === 'open') this.#connection?.pause();
   }
 
   resume(): void {
+    this.#pausedAtMs = Infinity;
     if (this.#phase === 'open') this.#connection?.resume();
   }
 
@@ -182,6 +220,9 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   tick(): void {
     this.#connection?.tick();
     this.#connection?.trimReceiveBuffer();
+    if (!this.#isPausedForLong) return;
+    this.#window?.clear();
+    this.#drainIfWindowHasRoom();
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {

@@ -4,10 +4,11 @@
  * in *steps*. *Cheap* commands, of at most `cheapStepsMax` steps, have an extra budget.
  * A script or transaction that exceeds a limit after it has started is undone.
  */
-import { type Batch, type BatchResults, isRslError } from '@rsl/core';
+import { type Batch, type BatchResults, isRslError, type OverloadedError } from '@rsl/core';
 import { slotResultBytesMaxOf } from '@rsl/core/internal';
 import { throwIfLimit } from '@rsl/machine/internal';
 import { Args } from '../args.ts';
+import { overloadErrorOf, workBudgetError } from './overload-errors.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
 import {
@@ -63,8 +64,13 @@ const slowSlotBytes = 32 * 1024;
 
 export class BundleExecutor {
   keyspace = new Keyspace();
-  /** The number of commands executed so far in the current slot. A transaction counts as one. */
+  /**
+   * The number of commands executed so far in the current slot. A transaction counts as one, and a
+   * command that was refused for overload does not count.
+   */
   commandsInSlot = 0;
+  /** Counts the commands outside the log that are refused for overload. */
+  onReadRefused: ((error: OverloadedError) => void) | undefined;
   readonly #budget = new BundleBudget();
   readonly #onRefusal: (refusal: Refusal) => void;
   #reply = nullReplySink;
@@ -223,12 +229,21 @@ export class BundleExecutor {
         this.#onRefusal(error.refusal);
         this.#isBusy = error.refusal === 'busy';
       }
+      if (!willBeRepeated && !isInTransaction) this.#countIfOverloaded(error);
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }
     this.#isSkippableRead = false;
     cursor.offset = end;
     cursor.end = outerEnd;
+  }
+
+  #countIfOverloaded(error: unknown): void {
+    const refusal = this.#isBusy ? workBudgetError : overloadErrorOf(error);
+    if (refusal === undefined) return;
+    if (this.#results === undefined) return this.onReadRefused?.(refusal);
+    this.commandsInSlot--;
+    this.#results.countRefusal?.(refusal);
   }
 
   /**

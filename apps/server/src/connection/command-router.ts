@@ -136,7 +136,7 @@ export class CommandRouter {
     try {
       this.#transaction.add(command, this.#parser.args);
     } catch (error) {
-      return this.reject(command, formatErrorReply(error));
+      return this.reject(command, formatErrorReply(this.#client.server, error));
     }
     this.reply((reply) => reply.simple('QUEUED'));
   }
@@ -166,7 +166,7 @@ export class CommandRouter {
       this.#transaction.addWatches(keys);
     } catch (error) {
       this.#transaction.failWatches();
-      return this.replyError(formatErrorReply(error));
+      return this.replyError(formatErrorReply(this.#client.server, error));
     }
     this.#pipeline.queue.addWatch(keys, this.#transaction.watches);
   }
@@ -199,7 +199,7 @@ export class CommandRouter {
       this.#parts.memory.reserve('request', blocking.memoryBytes);
       this.#pipeline.queue.addBlocking(blocking);
     } catch (error) {
-      this.replyError(formatErrorReply(error));
+      this.replyError(formatErrorReply(this.#client.server, error));
     }
     return true;
   }
@@ -242,7 +242,7 @@ export class CommandRouter {
       write(writer);
     } catch (error) {
       writer.truncate(replyStart);
-      writer.error(formatErrorReply(error));
+      writer.error(formatErrorReply(this.#client.server, error));
     }
     limitReply(writer, replyStart, this.#client.server.limits.outputBytesMax);
     if (isIdle) this.#parts.output.scheduleFlush();

@@ -493,7 +493,7 @@ export class Connection implements ClientContext {
     try {
       login = command.parse(this, this.#parser.args);
     } catch (error) {
-      return this.#router.replyError(formatErrorReply(error));
+      return this.#router.replyError(formatErrorReply(this.server, error));
     }
     if (login.credentials === undefined) return this.#router.reply(login.complete);
     this.#input = 'logging-in';
@@ -506,7 +506,8 @@ export class Connection implements ClientContext {
     };
     this.#access.checkPassword(login.credentials).then(
       (user) => resume(() => this.#completeLogin(login, user)),
-      (error: unknown) => resume(() => this.#router.replyError(formatErrorReply(error))),
+      (error: unknown) =>
+        resume(() => this.#router.replyError(formatErrorReply(this.server, error))),
     );
   }
 

@@ -1,14 +1,25 @@
 /** Formats the error replies that a connection sends. */
-import { isRslError } from '@rsl/core';
+import { isRslError, OverloadedError, type Replica } from '@rsl/core';
 import { Args } from '../args.ts';
+import { overloadErrorOf } from '../bundle/overload-errors.ts';
 import type { ReplyWriter } from '../resp/reply-writer.ts';
 import { unsupportedReasons } from '../server-commands/unsupported.ts';
 import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
 
-/** Returns the reply text for `error`. Unexpected types of error are reported as internal. */
-export function formatErrorReply(error: unknown): string {
+/**
+ * Returns the reply text for `count` commands that fail with `error`. Unexpected types of error are
+ * reported as internal. Counts a refusal for lack of memory, which the replica has not seen.
+ */
+export function formatErrorReply(
+  { replica }: { readonly replica: Pick<Replica, 'relay'> },
+  error: unknown,
+  count = 1,
+): string {
+  const isOverBudget = error instanceof OverloadedError && error.limit === 'clientBytesMax';
+  const refusal = isOverBudget ? error : overloadErrorOf(error);
+  if (refusal !== undefined) replica.relay.load.onRefused(count, refusal);
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;
   return `ERR internal error: ${error instanceof Error ? error.message : String(error)}`;

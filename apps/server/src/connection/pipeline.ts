@@ -305,7 +305,7 @@ export class Pipeline implements ResultListener, Retrier {
 
   #startRun(run: CommandRun): void {
     // Do not start an expired run. Its writes could execute although the client gets a timeout.
-    if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
+    if (this.#hasExpired(run)) return this.#failRun(this.#refuseExpired(run));
     switch (run.kind) {
       case 'write':
         return this.#propose(run);
@@ -486,12 +486,15 @@ export class Pipeline implements ResultListener, Retrier {
     return performance.now() - Math.max(receivedAtMs, this.#resumedAtMs);
   }
 
-  #createExpiryError(): RslError {
+  #refuseExpired(run: CommandRun): RslError {
     // If the previous run timed out for lack of a leader, report that cause rather than overload.
     const earlier = this.#timeoutError;
     if (isRslError(earlier, 'RSL_NOT_LEADER')) return earlier;
     const problem = `the command waited ${this.#limits.timeoutMs} ms for earlier commands`;
-    return new OverloadedError('timeoutMs', `${problem} and was not executed; retry with backoff`);
+    const message = `${problem} and was not executed; retry with backoff`;
+    const error = new OverloadedError('timeoutMs', message);
+    this.#server.replica.relay.load.onRefused(replyCountOf(run) - answeredCountOf(run), error);
+    return error;
   }
 
   #hasExpired(run: CommandRun): boolean {
@@ -512,7 +515,7 @@ export class Pipeline implements ResultListener, Retrier {
       if (hasTimedOut || isLocalFailure(error)) return onUnavailable();
     }
     if (run.kind === 'watch') run.watches.hasFailed = true;
-    const text = formatErrorReply(error);
+    const text = formatErrorReply(this.#server, error, replyCountOf(run) - answeredCountOf(run));
     for (let i = replyCountOf(run); i > answeredCountOf(run); i--) {
       this.#output.reply.error(text);
       this.#output.scheduleFlush();

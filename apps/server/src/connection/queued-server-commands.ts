@@ -86,7 +86,7 @@ export class QueuedServerCommands {
         }
       } catch (error) {
         reply.truncate(0);
-        reply.error(formatErrorReply(error));
+        reply.error(formatErrorReply(client.server, error));
       }
       limitReply(reply, /* start */ 0, client.server.limits.outputBytesMax, replyBytes);
       // Copy the reply, which would keep a slab with the replies of other connections alive.

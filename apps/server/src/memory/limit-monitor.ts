@@ -1,13 +1,12 @@
 /** Logs warnings when commands are refused for lack of memory or for too much work. */
 import type { Logger, Replica } from '@rsl/core';
+import { LogLimit } from '@rsl/core/protocol';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { hardLimitBytesOf } from '../state/memory-limits.ts';
 import type { Refusal } from '../state/work.ts';
 import { heapBytesNeededFor, type MemoryPlan } from './memory-plan.ts';
 
 const checkIntervalMs = 500;
-/** Each kind of warning is logged at most once in this time. */
-const warningIntervalMs = 10_000;
 
 const refusalMessages: Readonly<Record<Refusal, string>> = {
   memory: 'refused writes because memory is full; delete keys, or raise --max-memory',
@@ -22,7 +21,7 @@ export class LimitMonitor {
   readonly #logger: Logger;
   /** For each kind of refusal, how many the warnings have reported so far. */
   readonly #loggedRefusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
-  readonly #warnedAtMs = new Map<string, number>();
+  readonly #logLimit = new LogLimit();
 
   constructor(replica: Replica, machine: KeyValueMachine, plan: MemoryPlan, logger: Logger) {
     this.#replica = replica;
@@ -33,6 +32,7 @@ export class LimitMonitor {
 
   /** Checks periodically, until the replica stops. */
   start(): void {
+    this.#machine.onReadRefused((error) => this.#replica.relay.load.onRefused(1, error));
     const timer = setInterval(() => this.check(), checkIntervalMs).unref();
     this.#replica.once('stopped', () => clearInterval(timer));
   }
@@ -42,7 +42,7 @@ export class LimitMonitor {
     const { bytesMax: maxMemory } = memoryLimits;
     for (const refusal of Object.keys(refusalMessages) as Refusal[]) {
       const count = this.#machine.refusals[refusal] - this.#loggedRefusals[refusal];
-      if (count === 0 || !this.#allowWarning(refusal, nowMs)) continue;
+      if (count === 0 || this.#logLimit.tryLog(refusal, nowMs) === undefined) continue;
       this.#loggedRefusals[refusal] += count;
       const { members } = this.#replica.status();
       const limitedBy = members.filter((m) => m.memoryBytesMax === maxMemory).map(({ id }) => id);
@@ -57,7 +57,7 @@ export class LimitMonitor {
     const { bytesMax, safeBytesMax } = this.#plan;
     const plannedBytes = Math.max(bytesMax, safeBytesMax);
     const isWithinPlan = usedBytes <= hardLimitBytesOf(plannedBytes);
-    if (isWithinPlan || !this.#allowWarning('heap', nowMs)) return;
+    if (isWithinPlan || this.#logLimit.tryLog('heap', nowMs) === undefined) return;
     this.#logger.warn(
       {
         event: 'heap-too-small',
@@ -67,12 +67,5 @@ export class LimitMonitor {
       },
       "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",
     );
-  }
-
-  /** Returns true at most once per `warningIntervalMs` for each kind of warning. */
-  #allowWarning(kind: string, nowMs: number): boolean {
-    if (nowMs - (this.#warnedAtMs.get(kind) ?? -Infinity) < warningIntervalMs) return false;
-    this.#warnedAtMs.set(kind, nowMs);
-    return true;
   }
 }

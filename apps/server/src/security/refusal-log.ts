@@ -1,5 +1,6 @@
 /** Logs refused clients at a limited rate, so that an attacker cannot fill the disk. */
 import type { Logger } from '@rsl/core';
+import { LogLimit } from '@rsl/core/protocol';
 
 const messages = {
   'wrong-password': 'refused a wrong user name or password',
@@ -22,15 +23,12 @@ const messages = {
 
 export type Refusal = keyof typeof messages;
 
-const windowMs = 10_000;
-const linesPerWindowMax = 20;
-
 /** Each kind of refusal has its own limit, so that a flood of one kind does not hide the others. */
 export class RefusalLog {
   /** The number of refusals of each kind since startup, including those that were not logged. */
   readonly counts: Partial<Record<Refusal, number>> = {};
   readonly #logger: Logger;
-  readonly #windows = new Map<Refusal, { startMs: number; lines: number; suppressed: number }>();
+  readonly #limit = new LogLimit({ linesMax: 20 });
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -38,15 +36,8 @@ export class RefusalLog {
 
   add(event: Refusal, fields: object, nowMs = performance.now()): void {
     this.counts[event] = (this.counts[event] ?? 0) + 1;
-    const window = this.#windows.get(event) ?? { startMs: nowMs, lines: 0, suppressed: 0 };
-    this.#windows.set(event, window);
-    if (nowMs - window.startMs >= windowMs) [window.startMs, window.lines] = [nowMs, 0];
-    if (++window.lines > linesPerWindowMax) {
-      window.suppressed++;
-      return;
-    }
-    const { suppressed } = window;
-    window.suppressed = 0;
+    const suppressed = this.#limit.tryLog(event, nowMs);
+    if (suppressed === undefined) return;
     this.#logger.warn({ event, ...fields, ...(suppressed > 0 && { suppressed }) }, messages[event]);
   }
 }

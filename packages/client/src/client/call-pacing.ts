@@ -1,7 +1,7 @@
 /**
  * What a client's windows for commands and queries have in common: the round trip from which they
- * are sized, which pings measure, and the count of the calls that were refused because they waited
- * too long.
+ * are sized, which pings measure, and the count of the calls that the client itself has refused for
+ * overload.
  */
 import type { SendGate } from '@rsl/core/internal';
 import {

@@ -24,7 +24,12 @@ import {
   markOf,
   type RequestDenied,
 } from '../protocol/client-messages.ts';
-import { encodeQueries, readResponse, requestIdOf } from '../protocol/query-batch.ts';
+import {
+  encodeQueries,
+  largeResultBytes,
+  readResponse,
+  requestIdOf,
+} from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import type { ClientLimits } from './client-options.ts';
 import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
@@ -62,9 +67,21 @@ export interface SentBatch {
 interface Lane {
   readonly gate: SendGate;
   sentCount: number;
+  /** The queries that may be sent beyond the window. Each small result takes one away. */
+  extraCount: number;
 }
 
-const createLane = (): Lane => ({ gate: new SendGate(/* startCalls */ 60), sentCount: 0 });
+/**
+ * Large results come slowly, which shrinks the window, and small queries would wait here behind
+ * large ones. Only the replica can tell them apart, so it gets this many more after a large result.
+ */
+const extraCountMax = 256;
+
+const createLane = (): Lane => ({
+  gate: new SendGate(/* startCalls */ 60),
+  sentCount: 0,
+  extraCount: 0,
+});
 
 export class PendingQueries {
   /** Linearizable queries wait for a leader, and must not hold back the others meanwhile. */
@@ -138,7 +155,8 @@ export class PendingQueries {
   #pollRoom(level: Consistency, unsent: ReadonlySet<PendingQuery>, nowMs: number): number {
     const lane = this.#laneOf(level);
     if (lane === undefined) return Infinity;
-    return lane.gate.pollRoom(lane.sentCount, unsent.values().next().value as PendingQuery, nowMs);
+    const next = unsent.values().next().value as PendingQuery;
+    return lane.gate.pollRoom(lane.sentCount - lane.extraCount, next, nowMs);
   }
 
   /** Refuses the unsent queries that are late, and returns their number. Call on every tick. */
@@ -198,7 +216,12 @@ export class PendingQueries {
     this.seenThrough = Math.max(this.seenThrough, slot);
     // A replica answers slow queries singly.
     batch.lane?.gate.onAnswered(count, nowMs, count > 1 ? 0 : undefined);
-    if (batch.lane !== undefined) batch.lane.gate.lateCalls.sentCount += count;
+    if (batch.lane !== undefined) {
+      const { lane } = batch;
+      const isLarge = bytes.length >= count * largeResultBytes;
+      lane.extraCount = isLarge ? extraCountMax : Math.max(0, lane.extraCount - count);
+      lane.gate.lateCalls.sentCount += count;
+    }
     if (count < batch.queries.length)
       this.#requestQueriesMax = Math.max(1, count, batch.queries.length >> 1);
     else if (count >= this.#requestQueriesMax)

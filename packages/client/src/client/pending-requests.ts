@@ -41,13 +41,15 @@ export function tooLargeError(what: 'command' | 'query' | 'request', cause: Erro
 
 export class PendingRequests {
   readonly #pendingMax: number;
+  readonly #onRefused: ((count: number) => void) | undefined;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #aborts = new AbortListeners<PendingRequest>(({ request }, error) =>
     this.#fail(request.number, error),
   );
   #lastRequestNumber = 0;
 
-  constructor(pendingMax: number) {
+  constructor(pendingMax: number, onRefused?: (count: number) => void) {
+    this.#onRefused = onRefused;
     this.#pendingMax = pendingMax;
   }
 
@@ -70,6 +72,7 @@ export class PendingRequests {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw abortedError(signal.reason);
       if (this.#pending.size >= this.#pendingMax) {
+        this.#onRefused?.(1);
         const message = `too many pending requests (pendingCallsMax = ${this.#pendingMax})`;
         throw new OverloadedError('pendingCallsMax', `${message}; retry with backoff`);
       }

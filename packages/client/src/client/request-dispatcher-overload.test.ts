@@ -146,3 +146,12 @@ test('sends all queued commands before it closes the session', async () => {
   void dispatcher.closeSession();
   expect(countSent()).toBe(100);
 });
+
+test("reports the calls that the client's own limits refuse", async () => {
+  const { dispatcher, waitWithPongs } = await createNearFixture(1);
+  const commands = new Array<Uint8Array>(65_536).fill(bytes('x'));
+  const listener = { result() {}, error() {} };
+  expect(() => dispatcher.checkRoomForQueries(70_000, 1)).toThrow('too many pending queries');
+  expect(() => dispatcher.calls.proposeMany(commands, listener, {})).toThrow('too many pending');
+  expect(await waitWithPongs(1_000, {})).toBe(70_000 + 65_536);
+});

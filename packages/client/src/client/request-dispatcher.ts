@@ -70,10 +70,11 @@ export class RequestDispatcher<C, R> {
     this.#watches = new RemoteWatches(limits);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const scheduleSend = (): void => this.#scheduleSend();
-    const sender = new SessionSender(options, { throwIfClosed, onQueued: scheduleSend });
+    const onRefused = (count: number): void => void (this.#pacing.unreportedCount += count);
+    const sender = new SessionSender(options, { throwIfClosed, onQueued: scheduleSend, onRefused });
     this.#sender = sender;
     this.calls = sender.api;
-    const requests = (this.#requests = new PendingRequests(limits.pendingCallsMax));
+    const requests = (this.#requests = new PendingRequests(limits.pendingCallsMax, onRefused));
     this.#queries = new PendingQueries(limits, () => requests.nextNumber(), options.group);
     const pacing = (this.#pacing = new CallPacing([sender.gate, ...this.#queries.gates], {
       nextNumber: () => requests.nextNumber(),
@@ -133,7 +134,12 @@ export class RequestDispatcher<C, R> {
   /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
   checkRoomForQueries(count: number, bytes: number): void {
     this.#throwIfClosed();
-    this.#queries.checkSpace(count, bytes);
+    try {
+      this.#queries.checkSpace(count, bytes);
+    } catch (error) {
+      this.#pacing.unreportedCount += count;
+      throw error;
+    }
   }
 
   addQuery(query: PendingQuery): void {

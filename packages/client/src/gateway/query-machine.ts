@@ -2,7 +2,7 @@
 import { isNativeError } from 'node:util/types';
 import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine } from '@rsl/core';
 import { workSliceMs } from '@rsl/core/internal';
-import { argumentOf, errorForLog, ExceptionLogLimit } from '@rsl/core/protocol';
+import { argumentOf, errorForLog, LogLimit } from '@rsl/core/protocol';
 import type { MachineInstance, ResentQuery } from '@rsl/machine';
 import { checkQueryResult } from '../protocol/query-batch.ts';
 
@@ -18,7 +18,7 @@ export class Queries {
   readonly #machine: QueryMachine;
   readonly #logger: Logger;
   readonly #clock: Pick<Clock, 'nowMs'>;
-  readonly #logLimit = new ExceptionLogLimit();
+  readonly #logLimit = new LogLimit({ intervalMs: 1_000 });
   /** The names of the queries that have been logged as scans. */
   readonly #scanNames = new Set<string | undefined>();
 
@@ -72,7 +72,7 @@ export class Queries {
   #logAndThrow(error: unknown): never {
     const { cause, query } = error instanceof QueryFailedError ? error : {};
     const isException = query !== undefined || !(error instanceof RslError);
-    if (isException && this.#logLimit.tryLog(query, this.#clock.nowMs())) {
+    if (isException && this.#logLimit.tryLog(query, this.#clock.nowMs()) !== undefined) {
       const err = errorForLog(isNativeError(cause) ? cause : error, argumentOf(error));
       this.#logger.warn({ query, err }, 'a query failed with an exception');
     }

@@ -23,6 +23,9 @@ const responseBytesMax = 256 * 1024;
 export const isResponseFull = (resultCount: number, bytes: number): boolean =>
   resultCount >= resultsMax || bytes >= responseBytesMax;
 
+/** Results of this size may keep a slow network busy, so smaller output overtakes them. */
+export const largeResultBytes = 16 * 1024;
+
 const errorMessageLengthMax = 8_192;
 
 /** `at` is the index of the query in its batch. A watch has none. */

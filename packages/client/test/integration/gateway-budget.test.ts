@@ -31,7 +31,7 @@ function connect(budget: MemoryBudget) {
   const sent: ClientMessage[] = [];
   const state = { isClosed: false, keepAliveCount: 0 };
   const relay = {
-    load: { roundTripMs: () => 0, executionMsOf: () => 0 },
+    load: { roundTripMs: () => 0, executionMsOf: () => 0, onRefused() {} },
     countCalls: () => undefined,
     keepAlive: () => new Promise(() => (state.keepAliveCount += 1)),
     propose: (_range: unknown, _part: unknown, results: ResultListener, options: Proposed) =>

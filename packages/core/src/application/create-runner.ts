@@ -38,7 +38,7 @@ interface RunnerHooks {
 
 export function createRunner(
   options: CreateRunnerOptions,
-  { commands, costs }: FrontDesk,
+  { commands, costs, onRefused }: FrontDesk,
   { onException, onSlowExecution }: RunnerHooks,
 ): StateMachineRunner {
   const { clock, limits, metrics, self, skip, stateMachine } = options;
@@ -54,6 +54,7 @@ export function createRunner(
     timer,
     dueWork: stateMachine.hasDueWork === true ? new DueWork(clock, onSlowExecution) : undefined,
     onException,
+    onRefused,
   });
   instrumented.subBatches = () => runner.subBatches;
   return runner;

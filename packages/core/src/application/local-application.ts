@@ -12,7 +12,7 @@ import type { Application, Engine, HeapNews, ServiceEffect } from '../boundary.t
 import { FrontDesk, type FrontDeskHost } from '../calls/front-desk.ts';
 import { CommandExceptionError, type RslError } from '../errors/errors.ts';
 import { argumentOf, errorForLog } from '../errors/error-for-log.ts';
-import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
+import { LogLimit } from '../errors/log-limit.ts';
 import { recordedDivergenceError } from '../errors/recorded-divergence.ts';
 import { AlarmList } from '../metrics/alarm-list.ts';
 import type { Metrics } from '../metrics/metrics.ts';
@@ -67,7 +67,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   #heapGuard: HeapGuard | undefined;
   readonly #sharedHeap: SharedHeap | undefined;
   readonly #counts = { commandExceptions: 0, divergences: 0 };
-  readonly #exceptionLogLimit = new ExceptionLogLimit();
+  readonly #exceptionLogLimit = new LogLimit({ intervalMs: 1_000 });
 
   /** The engine and the application call each other, so `createEngine` is called last. */
   constructor(
@@ -141,7 +141,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     const total = (this.#counts.commandExceptions += 1);
     const named = error instanceof CommandExceptionError ? error : undefined;
     const command = named?.command;
-    if (!live || !this.#exceptionLogLimit.tryLog(command, clock.nowMs())) return;
+    if (!live || this.#exceptionLogLimit.tryLog(command, clock.nowMs()) === undefined) return;
     // Log the exception itself if it has a stack, because few loggers follow `cause`.
     const err = errorForLog(isNativeError(named?.cause) ? named.cause : error, argumentOf(error));
     logger.warn({ command, slot, code, err, total }, 'a command failed with an exception');

@@ -21,6 +21,13 @@ import type { HeldResults, ResultSink } from '../proposals/held-results.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
+interface DispatcherHooks {
+  /** Called for each unexpected exception that the state machine reports through `recordError`. */
+  readonly onException: (exception: unknown, code: string) => void;
+  /** Called for each local call that its slot has refused for overload. */
+  readonly onRefused?: ((count: number, error: OverloadedError) => void) | undefined;
+}
+
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
   /** The commands in these slots never run, but their sessions treat a retry as a duplicate. */
@@ -52,21 +59,17 @@ export class ResultDispatcher implements BatchResults {
   resultCount = 0;
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
-  /** Called for each unexpected exception that the state machine reports through `recordError`. */
-  readonly #onException: (exception: unknown, code: string) => void;
+  readonly #hooks: DispatcherHooks;
 
   constructor(
     self: ReplicaId,
     reader: BatchReader,
     plan: SlotPlan,
     proposals: ProposalQueue,
-    options: {
-      skippedSlots: ReadonlySet<number>;
-      onException: (exception: unknown, code: string) => void;
-    },
+    options: DispatcherHooks & { readonly skippedSlots: ReadonlySet<number> },
   ) {
     this.#skippedSlots = options.skippedSlots;
-    this.#onException = options.onException;
+    this.#hooks = options;
     this.#self = self;
     this.#reader = reader;
     this.#plan = plan;
@@ -161,7 +164,11 @@ export class ResultDispatcher implements BatchResults {
     else hash = mixHash(hash, part);
     for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
     this.outcomesHash = hash;
-    if (exception !== undefined) this.#onException(exception, code);
+    if (exception !== undefined) this.#hooks.onException(exception, code);
+  }
+
+  countRefusal(error: OverloadedError): void {
+    if (this.#isLocal(this.#plan.positionOf(this.resultCount))) this.#hooks.onRefused?.(1, error);
   }
 
   /** Hashes `summary`, a cheap stand-in for the current command's result, instead of the result. */
@@ -212,9 +219,11 @@ export class ResultDispatcher implements BatchResults {
     if (outcome instanceof RslError) this.#sink.reject(sequence, outcome);
     else if (outcome === 'gone' && this.#skippedSlots.size > 0)
       this.#sink.reject(sequence, maybeSkippedError());
-    else if (typeof outcome === 'string')
-      this.#sink.reject(sequence, rejectionError(outcome, this.#plan));
-    else this.#sink.resolve(sequence, outcome);
+    else if (typeof outcome === 'string') {
+      const error = rejectionError(outcome, this.#plan);
+      if (error instanceof OverloadedError) this.#hooks.onRefused?.(1, error);
+      this.#sink.reject(sequence, error);
+    } else this.#sink.resolve(sequence, outcome);
   }
 
   #isLocal(position: number): boolean {

@@ -15,7 +15,12 @@ import {
   restoredReleaseOf,
   versionProblemOf,
 } from '../codec/group-settings.ts';
-import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
+import {
+  type OverloadedError,
+  RslError,
+  slotSkippedError,
+  StateMachineFailedError,
+} from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import type { SlotTimer } from '../proposals/slot-timer.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
@@ -79,6 +84,8 @@ export interface RunnerOptions {
   readonly dueWork?: DueWork | undefined;
   /** Receives the exceptions that the state machine has turned into command errors. */
   readonly onException?: (exception: unknown, code: string, context: SlotContext) => void;
+  /** Counts the local calls that a slot has refused for overload. */
+  readonly onRefused?: (count: number, error: OverloadedError) => void;
 }
 
 /** The errors of a state machine that need no advice on how to get past the slot. */
@@ -163,6 +170,7 @@ export class StateMachineRunner {
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, {
       skippedSlots: this.skippedSlots,
       onException: (exception, code) => onException?.(exception, code, this.#plan),
+      onRefused: options.onRefused,
     });
     this.#skippedOffline = options.skippedOffline ?? [];
     this.executedSlots = new ExecutedSlots(limits);

@@ -9,7 +9,6 @@ import type {
   ExecutedSlot,
   ResultListener,
   ReadLevel,
-  SessionRelay,
   Replica,
   Session,
   SessionOptions,
@@ -209,6 +208,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       this.#proposalApi,
       this.relay.forOwnSessions,
       this.#clock,
+      this.#desk.onRefused,
     );
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));

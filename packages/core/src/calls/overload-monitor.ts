@@ -1,5 +1,6 @@
 /** Counts and logs the calls that are refused as overloaded, and raises an alarm if that lasts. */
 import type { OverloadedError } from '../errors/errors.ts';
+import { LogLimit } from '../errors/log-limit.ts';
 import type { AlarmList } from '../metrics/alarm-list.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -14,7 +15,6 @@ interface OverloadMonitorOptions {
 
 /** An overload ends after this long without a refusal, and raises the alarm if it lasts as long. */
 const overloadMs = 5_000;
-const logIntervalMs = 10_000;
 
 export class OverloadMonitor {
   refusedCount = 0;
@@ -22,7 +22,7 @@ export class OverloadMonitor {
   readonly #alarms: AlarmList;
   /** The times of the first and the latest refusal of the current overload, if there is one. */
   #overload: { readonly firstMs: number; latestMs: number } | undefined;
-  #loggedAtMs = -Infinity;
+  readonly #logLimit = new LogLimit();
 
   constructor(options: OverloadMonitorOptions, alarms: AlarmList) {
     this.#options = options;
@@ -40,8 +40,7 @@ export class OverloadMonitor {
     const nowMs = clock.nowMs();
     this.refusedCount += count;
     (this.#overload ??= { firstMs: nowMs, latestMs: nowMs }).latestMs = nowMs;
-    if (nowMs - this.#loggedAtMs < logIntervalMs) return;
-    this.#loggedAtMs = nowMs;
+    if (this.#logLimit.tryLog('overloaded', nowMs) === undefined) return;
     const { limit, message } = error ?? lateCallError();
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }

@@ -1,4 +1,5 @@
 /** Logs rate-limited warnings about slow operations and large commands. */
+import { LogLimit } from '../errors/log-limit.ts';
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -28,9 +29,8 @@ export class SlowWarnings {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #counters: Counters;
-  readonly #warnedAtMs = { append: -Infinity, execute: -Infinity, turn: -Infinity };
-  #sizeWarnedAtMs = -Infinity;
-  readonly #suppressed = { append: 0, execute: 0, turn: 0 };
+  readonly #limit = new LogLimit({ intervalMs: warningIntervalMs });
+  readonly #sizeLimit = new LogLimit({ intervalMs: sizeWarningIntervalMs });
 
   constructor(thresholds: SlowThresholds, clock: Clock, logger: Logger, counters: Counters) {
     this.#thresholds = thresholds;
@@ -49,7 +49,8 @@ export class SlowWarnings {
 
   /** Warns about a slow append that is still pending, without incrementing `slowAppends`. */
   checkPendingAppend(ms: number): void {
-    if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
+    if (ms < this.#thresholds.appendMs) return;
+    if (this.#limit.isLimited('append', this.#clock.nowMs())) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });
   }
 
@@ -61,28 +62,19 @@ export class SlowWarnings {
   checkCommandSize(bytes: number, bytesMax: number): void {
     if (bytes < largeFraction * bytesMax) return;
     this.#counters.increment('largeCommands');
-    const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#sizeWarnedAtMs < sizeWarningIntervalMs) return;
-    this.#sizeWarnedAtMs = nowMs;
+    if (this.#sizeLimit.tryLog('command', this.#clock.nowMs()) === undefined) return;
     const message = 'a command is close to its size limit; split it, or raise commandBytesMax';
     this.#logger.warn({ large: 'command', bytes, bytesMax }, message);
   }
 
   #onSlow(kind: SlowKind, fields: object): void {
     this.#counters.increment(counterOf[kind]);
-    if (!this.#isRateLimited(kind)) return this.#warn(kind, fields);
-    this.#suppressed[kind] += 1;
-    this.#counters.increment('slowWarningsSuppressed');
-  }
-
-  #isRateLimited(kind: SlowKind): boolean {
-    return this.#clock.nowMs() - this.#warnedAtMs[kind] < warningIntervalMs;
+    this.#warn(kind, fields);
   }
 
   #warn(kind: SlowKind, fields: object): void {
-    const suppressed = this.#suppressed[kind];
-    this.#warnedAtMs[kind] = this.#clock.nowMs();
-    this.#suppressed[kind] = 0;
-    this.#logger.warn({ slow: kind, ...fields, suppressed }, messageOf[kind]);
+    const suppressed = this.#limit.tryLog(kind, this.#clock.nowMs());
+    if (suppressed === undefined) this.#counters.increment('slowWarningsSuppressed');
+    else this.#logger.warn({ slow: kind, ...fields, suppressed }, messageOf[kind]);
   }
 }

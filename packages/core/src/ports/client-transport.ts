@@ -24,7 +24,7 @@ export interface ClientConnectionEvents {
   frame(frame: Uint8Array): void;
   /** Called on the replica's end whenever bytes arrive, which may change `receiveBufferBytes`. */
   received?(): void;
-  /** Called after `send` has returned false, once there is space for the rejected frame. */
+  /** Called after `send` or `sendLarge` has returned false, once the frame may fit. */
   drain(): void;
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may
@@ -65,6 +65,11 @@ export interface ClientConnection {
    * either end.
    */
   send(parts: readonly Uint8Array[]): boolean;
+  /**
+   * Like `send`, but also returns false while the network is busy with earlier frames that were
+   * sent this way. The caller holds its large frames meanwhile, so that small ones can overtake.
+   */
+  readonly sendLarge?: ClientConnection['send'] | undefined;
   /** The number of bytes waiting to be sent. */
   readonly queuedBytes: number;
   /**

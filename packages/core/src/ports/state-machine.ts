@@ -1,7 +1,7 @@
 /** The interfaces that users implement: the state machine and the encoding of its commands. */
 import type { Alarm } from './alarm.ts';
 import type { ReleaseId } from '../codec/group-settings.ts';
-import type { RslError } from '../errors/errors.ts';
+import type { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
@@ -147,6 +147,11 @@ export interface BatchResults {
    * method is absent if results are not compared, as in offline tools.
    */
   summarize?(summary: number): void;
+  /**
+   * Reports that the current command, or one part of it, was refused for overload. The replica that
+   * proposed it counts it in `callsRefused`. This method is absent in offline tools.
+   */
+  countRefusal?(error: OverloadedError): void;
 }
 
 /** The side effects of one kind that have been recorded, and have not been completed. */

@@ -7,7 +7,7 @@ import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts'
 import type { DiagnosticSource } from '../api/diagnostics.ts';
 import type { MulticallTarget } from '../api/multicall-target.ts';
 import { publishSpan, spanChannel } from '../api/spans.ts';
-import { commandTooLargeError, type RslError } from '../errors/errors.ts';
+import { commandTooLargeError, OverloadedError, type RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -15,7 +15,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
-import { commandSizesOf } from './command-list.ts';
+import { commandCountOf, commandSizesOf } from './command-list.ts';
 import { canShareDeadline } from './late-calls.ts';
 import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
@@ -40,6 +40,8 @@ interface SessionSenderOptions<C, R> {
 interface SessionSenderHooks {
   throwIfClosed(): void;
   onQueued(): void;
+  /** Called instead of `onQueued` if there is no room for these calls. */
+  onRefused?(count: number): void;
 }
 
 /** A frame with the results of consecutive commands. */
@@ -126,9 +128,15 @@ export class SessionSender<C, R> implements ProposalSink {
     const bytesMax = Math.min(this.#commandBytesMax, this.#replicaLimits.commandBytesMax);
     if (largest > bytesMax) throw commandTooLargeError(largest, bytesMax);
     const sessionTag = tag === undefined ? this.#tag : { ...tag, ...this.#tag };
-    const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
-    this.#hooks.onQueued();
-    return first;
+    try {
+      const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
+      this.#hooks.onQueued();
+      return first;
+    } catch (error) {
+      if (error instanceof OverloadedError)
+        this.#hooks.onRefused?.(tag?.weight ?? commandCountOf(commands));
+      throw error;
+    }
   }
 
   cancel(sequence: number, reason: unknown, call?: number): void {

@@ -1,12 +1,12 @@
 /** The default `Logger`, which writes warnings and errors to stderr. */
 import { inspect } from 'node:util';
 import { InvalidOptionError, RslError, type RslErrorCode } from '../errors/errors.ts';
+import { LogLimit } from '../errors/log-limit.ts';
 import { guardLogger } from './guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
 
 /** The rate limit. It applies per log level, so that a flood of warnings cannot hide an error. */
-const linesPerWindowMax = 50;
-const windowMs = 10_000;
+const limit = new LogLimit({ linesMax: 50 });
 const lineLengthMax = 2_000;
 /** Shorter than a line, so that a long error message leaves room for the fields. */
 const causesLengthMax = 1_500;
@@ -18,8 +18,6 @@ const queuedBytesMax = 1024 * 1024;
 class LevelWriter {
   droppedLines = 0;
   readonly #level: string;
-  #windowStartMs = -Infinity;
-  #linesInWindow = 0;
   #unreportedDrops = 0;
 
   constructor(level: string) {
@@ -27,13 +25,7 @@ class LevelWriter {
   }
 
   write(source: string, fields: object, message: string): void {
-    const nowMs = performance.now();
-    if (nowMs - this.#windowStartMs >= windowMs) {
-      this.#windowStartMs = nowMs;
-      this.#linesInWindow = 0;
-    }
-    if (this.#linesInWindow >= linesPerWindowMax) return this.#countDropped();
-    this.#linesInWindow += 1;
+    if (limit.tryLog(this.#level, performance.now()) === undefined) return this.#countDropped();
     const reportedDrops = this.#unreportedDrops;
     const dropped = reportedDrops > 0 ? ` (${reportedDrops} earlier lines were dropped)` : '';
     this.#unreportedDrops = 0;

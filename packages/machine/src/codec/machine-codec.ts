@@ -288,7 +288,7 @@ function copyOfCall(call: Invocation): Invocation {
 export const reasonOf = (error: unknown): string =>
   isRslError(error, 'RSL_UNSUPPORTED_VALUE') ? error.message : 'reading it failed';
 
-const resultsFullError = (memoryBytesMax: number): RslError =>
+export const resultsFullError = (memoryBytesMax: number): OverloadedError =>
   new OverloadedError(
     'memoryBytesMax',
     'the results of the calls that ran together with this one are too large ' +

@@ -1,13 +1,13 @@
 /** Writes the log lines about effects and timers that fail, at a limited rate for each name. */
 import type { Clock, Logger } from '@rsl/core';
-import { ExceptionLogLimit, errorForLog } from '@rsl/core/protocol';
+import { errorForLog, LogLimit } from '@rsl/core/protocol';
 import { payloadOf, type WorkItem } from '../work/work-item.ts';
 
 export class WorkLog {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #idOf: (effect: WorkItem) => string;
-  readonly #limit = new ExceptionLogLimit();
+  readonly #limit = new LogLimit({ intervalMs: 1_000 });
 
   constructor(logger: Logger, clock: Clock, idOf: (effect: WorkItem) => string) {
     this.#logger = logger;
@@ -48,14 +48,14 @@ export class WorkLog {
 
   onTimerSetAside(timer: WorkItem, exception: unknown): void {
     const { id, name } = timer;
-    if (!this.#limit.tryLog(`timer ${name}`, this.#clock.nowMs())) return;
+    if (this.#limit.tryLog(`timer ${name}`, this.#clock.nowMs()) === undefined) return;
     const err = errorForLog(exception, payloadOf(timer));
     const fields = { event: 'timer-set-aside', command: name, setAsideId: id, err };
     this.#logger.error(fields, 'a timer or sessionEnded failed, and is set aside');
   }
 
   #warn(event: string, effect: WorkItem, fields: object, message: string): void {
-    if (!this.#limit.tryLog(effect.name, this.#clock.nowMs())) return;
+    if (this.#limit.tryLog(effect.name, this.#clock.nowMs()) === undefined) return;
     const error = 'err' in fields && { err: errorForLog(fields.err, payloadOf(effect)) };
     const id = this.#idOf(effect);
     this.#logger.warn({ event, effect: effect.name, id, ...fields, ...error }, message);

@@ -12,7 +12,12 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import { commandUnreadableError, withArgument } from '@rsl/core/protocol';
-import { applicationErrorOf, type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
+import {
+  applicationErrorOf,
+  type MachineCodec,
+  resultKinds,
+  resultsFullError,
+} from '../codec/machine-codec.ts';
 import { errorOfRefusal } from '../codec/refusals.ts';
 import { GuardError, type Mistake } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
@@ -61,6 +66,7 @@ export function pushResultsFull(
   results: BatchResults,
 ): void {
   results.recordError('RSL_OVERLOADED');
+  results.countRefusal?.(resultsFullError(memoryBytesMax));
   // Pass no error. A client would resend the command under its number, which is now used.
   results.push(codec.encodeResult(resultKinds.resultsFull, memoryBytesMax));
 }

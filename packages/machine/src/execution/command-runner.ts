@@ -55,6 +55,8 @@ export class CommandRunner {
   readonly #meter = new ResultMeter();
   /** How many calls have run, and how many sessions have ended, in the current slot. */
   callCount = 0;
+  /** The calls among them that were refused for overload. */
+  refusedCount = 0;
   #endedSessionCount = 0;
   /** The `callCount` at the start of the current command. */
   #commandOffset = 0;
@@ -77,7 +79,7 @@ export class CommandRunner {
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    this.callCount = this.#endedSessionCount = 0;
+    this.callCount = this.refusedCount = this.#endedSessionCount = 0;
     this.#lastHandler = undefined;
     this.#meter.beginSlot(batch.memoryBytesMax);
     if (this.#active.isChosen) this.timers.runDue(batch);
@@ -201,7 +203,7 @@ export class CommandRunner {
       return callFailed;
     if (this.#meter.isRefused(handler)) {
       this.callCount += 1;
-      pushResultsFull(batch, this.#codec, results);
+      this.#pushResultsFull(batch, results);
       return callFailed;
     }
     const state = this.#transactions.begin(origin, batch);
@@ -221,7 +223,7 @@ export class CommandRunner {
       if (mistakeOf(exception) === 'steps') this.#blockOverrun(batch, i);
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
-      else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
+      else if (exception === slotFull) this.#pushResultsFull(batch, results);
       else if (refusal === undefined)
         pushException(exception, handler.name, batch.slot, this.#codec, results, args);
       else {
@@ -302,5 +304,10 @@ export class CommandRunner {
     // Commands use the streams from 0 on, and migrations the even negative ones.
     enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
     checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));
+  }
+
+  #pushResultsFull(batch: Batch, results: BatchResults): void {
+    this.refusedCount += 1;
+    pushResultsFull(batch, this.#codec, results);
   }
 }

@@ -232,7 +232,7 @@ export class RunningMachine implements StateMachine {
   }
 
   get lastBatchCommands(): number {
-    return this.#commands.callCount;
+    return this.#commands.callCount - this.#commands.refusedCount;
   }
 
   endSlot(slot: SlotContext): void {

@@ -2,7 +2,7 @@
  * Collects the results of a *multicall*: one command that holds many calls. Its result is a list of
  * values (see value-lists.ts) whose header is the position of the first call.
  */
-import type { BatchResults, RslError, Slot } from '@rsl/core';
+import type { BatchResults, OverloadedError, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
 import type { ResultMeter } from '../codec/result-meter.ts';
 import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
@@ -80,6 +80,10 @@ export class MulticallResults implements BatchResults {
   recordError(code: string, exception?: unknown): void {
     this.#hasErrors = true;
     this.#results.recordError(code, exception, this.#offset);
+  }
+
+  countRefusal(error: OverloadedError): void {
+    this.#results.countRefusal?.(error);
   }
 
   /** Pushes the result of the whole multicall. */

@@ -66,6 +66,8 @@ export interface ConnectionOwner<Hello = Handshake> {
   onFrame(frame: Uint8Array, channel: number): void;
   /** Called when the peer answers a `probe`. */
   onProbeAnswered(): void;
+  /** Called for every pong. It also answers the pings with lower numbers. */
+  onPong?(number: number): void;
   /** Called once, unless the owner called `close`. `error` is absent if the peer closed cleanly. */
   onClose(connection: Connection<Hello>, reason: string, error?: Error): void;
 }
@@ -161,6 +163,7 @@ export class Connection<Hello = Handshake> {
       ping: (number) => this.#sendPong(number),
       pong: (number) => {
         if (this.#liveness.completeProbe(number)) this.owner.onProbeAnswered();
+        this.owner.onPong?.(number);
       },
       ...channels,
     });
@@ -324,6 +327,13 @@ export class Connection<Hello = Handshake> {
   /** Pings the peer. Calls `onProbeAnswered` on a timely answer, or else closes the connection. */
   probe(timeoutMs: number): void {
     this.#sendPing(this.#liveness.startProbe(this.#context.time.nowMs, timeoutMs));
+  }
+
+  /** Returns the number of a ping that the peer answers once it has read the frames in `queue`. */
+  pingAfter(queue: SendQueue): number {
+    const number = this.#liveness.startPing(this.#context.time.nowMs);
+    queue.sendPing(number);
+    return number;
   }
 
   cancelProbe(): void {

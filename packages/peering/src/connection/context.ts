@@ -4,7 +4,7 @@ import { realTimers } from '@rsl/core/protocol';
 import { PauseTolerantClock, tickMs } from './pause-tolerant-clock.ts';
 import { Counters } from './counters.ts';
 import { Flusher } from './flusher.ts';
-import { RateLimitedLog } from './rate-limited-log.ts';
+import { TransportLog } from './transport-log.ts';
 import { SlabPool } from './chunk-queue.ts';
 import type { LivenessSettings } from './liveness.ts';
 import type { PeeringSettings } from '../options.ts';
@@ -13,9 +13,9 @@ import type { SocketLike } from './socket-like.ts';
 export interface ConnectionContext {
   readonly settings: LivenessSettings;
   readonly time: PauseTolerantClock;
-  readonly log: RateLimitedLog;
+  readonly log: TransportLog;
   /** Logs warnings that unauthenticated peers can trigger. It has its own rate limit. */
-  readonly untrustedPeerLog: RateLimitedLog;
+  readonly untrustedPeerLog: TransportLog;
   readonly counters: Counters;
   readonly slabs: SlabPool;
   readonly flusher: Flusher;
@@ -38,8 +38,8 @@ export function createConnectionContext<Settings extends LivenessSettings>(
   return {
     settings,
     time: new PauseTolerantClock(clock),
-    log: new RateLimitedLog(logger, () => clock.nowMs()),
-    untrustedPeerLog: new RateLimitedLog(logger, () => clock.nowMs(), untrustedPeerLogKeysMax),
+    log: new TransportLog(logger, clock),
+    untrustedPeerLog: new TransportLog(logger, clock, untrustedPeerLogKeysMax),
     counters: new Counters(),
     slabs: new SlabPool(),
     flusher: new Flusher(clock),

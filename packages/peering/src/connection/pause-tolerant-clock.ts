@@ -36,6 +36,11 @@ export class PauseTolerantClock {
     return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);
   }
 
+  /** Returns a timestamp that includes local stalls, so that no round trip seems too short. */
+  readRealMs(): number {
+    return this.#clock.nowMs();
+  }
+
   /** How long the event loop may just have been blocked, or 0 if it has not missed a tick. */
   get stalledMs(): number {
     const gapMs = Math.max(this.#lastGapMs, this.#clock.nowMs() - this.#lastTickMs);

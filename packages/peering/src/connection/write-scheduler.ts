@@ -120,6 +120,14 @@ export class SendQueue {
     this.#scheduler.scheduleFlush();
   }
 
+  /** Queues a ping after this channel's frames. */
+  sendPing(number: number): void {
+    if (this.#scheduler.isClosed) return;
+    this.#chunks.pushNumericControl('ping', number);
+    this.#scheduler.addWaitingQueue(this);
+    this.#scheduler.scheduleFlush();
+  }
+
   /** Discards frames not yet moved into a write. */
   discardPending(): void {
     this.#chunks.clear();

@@ -6,7 +6,7 @@
 import type { Duplex } from 'node:stream';
 import type { SecureContext, TLSSocket } from 'node:tls';
 import type { Clock, Logger } from '@rsl/core';
-import { RateLimitedLog } from '@rsl/peering';
+import { TransportLog } from '@rsl/peering';
 import type { AuthorizeRequest, TlsIdentity } from './api.ts';
 import { checkChain, expiryOf, readChain, subjectNameOf } from './certificate-check.ts';
 import { describeIdentities, describeIdentity, hasMemberIdentity } from './identity.ts';
@@ -35,7 +35,7 @@ export class TlsContext {
   renewConnections: () => Promise<void> = () => Promise.resolve();
   readonly #authorize: Authorize;
   readonly #environment: TlsEnvironment;
-  readonly #log: RateLimitedLog;
+  readonly #log: TransportLog;
   readonly #streams = new Map<TlsSession, Duplex>();
   #settings: TlsSettings;
   #secureContext: SecureContext;
@@ -49,7 +49,7 @@ export class TlsContext {
     this.#secureContext = createSecureContextFor(settings);
     this.#authorize = authorize;
     this.#environment = environment;
-    this.#log = new RateLimitedLog(logger, () => clock.nowMs(), loggedProblemsMax);
+    this.#log = new TransportLog(logger, clock, loggedProblemsMax);
     this.tick();
   }
 

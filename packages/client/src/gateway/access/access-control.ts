@@ -1,7 +1,7 @@
 /** Authenticates the client of a connection, determines its role, and logs refusals. */
 import { createHash } from 'node:crypto';
 import { type Clock, isRslError, type Logger, type Role, RslError } from '@rsl/core';
-import type { ClientConnection } from '@rsl/core/protocol';
+import { type ClientConnection, LogLimit } from '@rsl/core/protocol';
 import type { Hello } from '../../protocol/client-messages.ts';
 import type { Users } from './users.ts';
 
@@ -34,22 +34,14 @@ const refusalMessages = {
 
 export type RefusalEvent = keyof typeof refusalMessages;
 
-const logIntervalMs = 10_000;
-/** Within one interval, each event is logged once per host, and for at most this many hosts. */
+/** In ten seconds, each event is logged once per host, and for at most this many hosts. */
 const loggedHostsMax = 16;
-
-interface LogInterval {
-  readonly untilMs: number;
-  readonly hosts: Set<string>;
-  /** The number of refusals that were not logged since the last log line. */
-  suppressed: number;
-}
 
 export class AccessControl {
   readonly #users: Users | undefined;
   readonly #logger: Logger;
   readonly #clock: Pick<Clock, 'nowMs'>;
-  readonly #logIntervals = new Map<RefusalEvent, LogInterval>();
+  readonly #logLimits = new Map<RefusalEvent, LogLimit>();
 
   constructor(users: Users | undefined, logger: Logger, clock: Pick<Clock, 'nowMs'>) {
     this.#users = users;
@@ -121,21 +113,10 @@ export class AccessControl {
    * login, because a password may have been entered as the name by mistake.
    */
   logRefusal(event: RefusalEvent, remote: string, fields: object = {}): void {
-    const nowMs = this.#clock.nowMs();
-    let interval = this.#logIntervals.get(event);
-    if (interval === undefined || nowMs >= interval.untilMs) {
-      const suppressed = interval?.suppressed ?? 0;
-      interval = { untilMs: nowMs + logIntervalMs, hosts: new Set(), suppressed };
-      this.#logIntervals.set(event, interval);
-    }
-    const { hosts, suppressed } = interval;
-    const host = remote.replace(/:\d+$/, '');
-    if (hosts.has(host) || hosts.size >= loggedHostsMax) {
-      interval.suppressed += 1;
-      return;
-    }
-    hosts.add(host);
-    interval.suppressed = 0;
+    const limit = this.#logLimits.get(event) ?? new LogLimit({ keysMax: loggedHostsMax });
+    this.#logLimits.set(event, limit);
+    const suppressed = limit.tryLog(remote.replace(/:\d+$/, ''), this.#clock.nowMs());
+    if (suppressed === undefined) return;
     this.#logger.warn({ event, remote, ...fields, suppressed }, refusalMessages[event]);
   }
 }

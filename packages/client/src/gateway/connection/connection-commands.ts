@@ -6,8 +6,10 @@ import { type ClientCommands, internalTimeoutMs } from '../../protocol/client-me
 import { type Part, partAt } from './command-parts.ts';
 import type { FrameSteps } from './inbox.ts';
 import {
+  checkAbandoned,
   checkSession,
   clampTimeout,
+  countIfOverloaded,
   publishSpanSince,
   type ServedClient,
 } from './served-client.ts';
@@ -144,7 +146,7 @@ export class ConnectionCommands {
       this.#client.replies.sendFailure(session, firstSequence + i, error, call);
     try {
       checkSession(this.#client, range.session);
-      load.account.checkAbandoned();
+      checkAbandoned(this.#client, weight * (to - from));
       const { role } = principal;
       const options = { isResent, refuseIfLate, timeoutMs, role, onCallFailed };
       relay.propose(range, part, results, options);
@@ -153,6 +155,7 @@ export class ConnectionCommands {
     }
     if (overload === undefined) return to;
     // The client will resend this part. Refuse the later ones too, or they would overtake it.
+    if (to < header.count) countIfOverloaded(context, overload, header.count - to);
     return this.#refuse(session, to, header.count, overload);
   }
 

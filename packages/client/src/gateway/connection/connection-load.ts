@@ -79,7 +79,7 @@ export class ConnectionLoad {
   onFlushed(): void {
     const { outbox } = this.#parts;
     this.#hasUnsentResults = !outbox.results.isEmpty;
-    const isSent = !this.#hasUnsentResults && !outbox.hasMessages;
+    const isSent = !this.#hasUnsentResults && !outbox.hasMessages && outbox.largeBytes === 0;
     if (isSent && this.#context.connection.queuedBytes < slowReaderBytes) this.account.onProgress();
     this.update();
   }
@@ -113,13 +113,14 @@ export class ConnectionLoad {
     if (this.isClosed) return;
     const { connection, commandsMax, share } = this.#context;
     const { inbox, outbox, queries } = this.#parts;
-    const hasPendingWork = this.pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
+    const hasPendingWork =
+      this.pendingCount > 0 || connection.queuedBytes + outbox.bytes > slowReaderBytes;
     const shouldPause =
       this.pendingCount + (queries()?.count ?? 0) >= commandsMax * share.fraction ||
       (hasPendingWork && this.account.isOverShare()) ||
       inbox.isHolding ||
       outbox.hasMessages ||
-      this.#hasUnsentResults;
+      (this.#hasUnsentResults && outbox.sendsResultsAtOnce);
     if (shouldPause === this.#isReadingPaused) return;
     this.#isReadingPaused = shouldPause;
     this.#hasPaused = true;

@@ -3,6 +3,9 @@
  * read barrier, and then for a turn in the time that all queries share. It is answered in that
  * turn, or refused if it has become late by then. While the replica holds its answers, the
  * encoded response then waits for `Replica.confirm`, and later requests go on.
+ *
+ * While large responses wait for the network, the oldest and the newest request take turns, so that
+ * a small query does not wait for all the large ones before it.
  */
 import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
 import { LateCalls, spanChannel, type WorkLane, workSliceMs } from '@rsl/core/internal';
@@ -11,6 +14,7 @@ import {
   countQueries,
   decodeQueries,
   executeQueries,
+  largeResultBytes,
   requestIdOf,
 } from '../../protocol/query-batch.ts';
 import type { Queries } from '../query-machine.ts';
@@ -19,6 +23,7 @@ import { type OutgoingMessage, slowReaderBytes } from './outbox.ts';
 import {
   checkQueryRole,
   clampTimeout,
+  countIfOverloaded,
   publishSpanSince,
   type ServedClient,
 } from './served-client.ts';
@@ -40,6 +45,9 @@ interface ReadyRequest extends Pick<ClientRequest, 'bytes' | 'number' | 'timeout
   readonly failure: Failure;
 }
 
+/** No request is answered while this much of the responses waits for the network. */
+const waitingBytesMax = 16 * 1024 * 1024;
+
 export class ConnectionQueries {
   /** The requests that are not answered yet. */
   count = 0;
@@ -47,6 +55,7 @@ export class ConnectionQueries {
   readonly #lane: WorkLane;
   #ready: ReadyRequest[] = [];
   #isServing = false;
+  #isNewestsTurn = false;
   /** The size of the responses that wait for their confirmation. */
   #heldBytes = 0;
 
@@ -64,6 +73,7 @@ export class ConnectionQueries {
     try {
       reservedBytes = this.#reserve(bytes);
     } catch (error) {
+      countIfOverloaded(context, error, countQueries(bytes));
       return replies.deny(number, error);
     }
     this.count += 1;
@@ -114,12 +124,19 @@ export class ConnectionQueries {
     return this.#ready.length > 0;
   }
 
-  /** The first ready request, unless its response would pile up behind unsent ones. */
+  /** The request to answer next, unless its response would pile up behind unsent ones. */
   get #next(): ReadyRequest | undefined {
     const { context, load, outbox } = this.#client;
-    if (load.isClosed || outbox.hasMessages) return undefined;
-    const hasBacklog = context.connection.queuedBytes + this.#heldBytes > slowReaderBytes;
-    return hasBacklog && load.account.isOverShare() ? undefined : this.#ready[0];
+    if (load.isClosed || outbox.hasMessages || outbox.largeBytes >= waitingBytesMax)
+      return undefined;
+    const unsentBytes = context.connection.queuedBytes + outbox.largeBytes + this.#heldBytes;
+    if (unsentBytes > slowReaderBytes && load.account.isOverShare()) return undefined;
+    return this.#ready.at(this.#isNewestsTurn && outbox.largeBytes > 0 ? -1 : 0);
+  }
+
+  #take(request: ReadyRequest): void {
+    if (request === this.#ready[0]) this.#ready.shift();
+    else this.#ready.pop();
   }
 
   #end({ reservedBytes }: ReadyRequest): void {
@@ -144,7 +161,7 @@ export class ConnectionQueries {
     for (let next = this.#next; next !== undefined; next = this.#next) {
       const error = LateCalls.refusalOf(next.readyAtMs, next.deadlineMs, nowMs);
       if (next.failure !== undefined || error === undefined) break;
-      this.#ready.shift();
+      this.#take(next);
       this.#end(next);
       refusedCount += countQueries(next.bytes);
       replies.deny(next.number, error);
@@ -190,11 +207,12 @@ export class ConnectionQueries {
   #answer(request: ReadyRequest, failure: Failure, startMs: number): void {
     const { context } = this.#client;
     const { number } = request;
-    this.#ready.shift();
+    this.#take(request);
     let outcome: Response | NonNullable<Failure>;
     try {
       if (failure !== undefined) throw failure.error;
       const bytes = this.#execute(request, startMs);
+      if (bytes.length >= largeResultBytes) this.#isNewestsTurn = !this.#isNewestsTurn;
       if (spanChannel.hasSubscribers)
         publishSpanSince(this.#client, startMs, { step: 'query', request: requestIdOf(request) });
       // Report the current slot, because more slots may have executed since the barrier resolved.

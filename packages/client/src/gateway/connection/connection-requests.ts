@@ -8,7 +8,13 @@ import {
   type RequestBody,
 } from '../../protocol/client-messages.ts';
 import { answerAdminRequest, hasNonMemberCertificate } from '../admin-requests.ts';
-import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
+import {
+  checkAbandoned,
+  checkSession,
+  clampTimeout,
+  countIfOverloaded,
+  type ServedClient,
+} from './served-client.ts';
 
 type Body = Exclude<RequestBody, { readonly what: 'queries' | 'ping' }>;
 
@@ -46,10 +52,12 @@ export async function answerRequest(
   load.addPendingCount(1);
   try {
     // Allow one request at a time regardless, so that the user's sessions stay alive.
-    if (load.pendingCount > 1) load.account.checkAbandoned();
+    if (load.pendingCount > 1) checkAbandoned(client, /* count */ 1);
     const bytes = await runRequest(client, request, body);
     replies.send({ kind: 'response', number, slot: 0, bytes });
   } catch (error) {
+    // The replica itself counts the refusals of the other requests.
+    if (body.what === 'admin') countIfOverloaded(client.context, error);
     replies.deny(number, error);
   }
   load.addPendingBytes(-chargedBytes, -requestOverheadBytes);
@@ -79,7 +87,7 @@ async function runRequest(
     case 'close':
       await relay.close(body.session, options);
       // Send the last results first, because the client disconnects when it gets this response.
-      outbox.flush(() => false);
+      outbox.flush(() => false, { isLast: true });
       return emptyBytes;
     case 'admin': {
       const isNonMember = hasNonMemberCertificate(principal, context.replica);

@@ -23,7 +23,7 @@ import type { GatewayContext } from './gateway-context.ts';
 import { type FrameSteps, Inbox } from './inbox.ts';
 import { Outbox, slowReaderBytes } from './outbox.ts';
 import { Replies } from './replies.ts';
-import { checkQueryRole, type ServedClient } from './served-client.ts';
+import { checkQueryRole, countIfOverloaded, type ServedClient } from './served-client.ts';
 
 /** A connection passes through these states in order, but can close in any of them. */
 type State =
@@ -195,6 +195,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     try {
       this.#load.logIn(principal);
     } catch (error) {
+      countIfOverloaded(this.#context, error);
       return this.#onLoginFailed(error, 'memory-full');
     }
     const client = {
@@ -270,6 +271,7 @@ function createWatches(client: ServedClient, close: () => void): ConnectionWatch
       if (connection.queuedBytes < slowReaderBytes) load.account.onProgress();
       load.update();
     },
+    onFailed: (error) => countIfOverloaded(context, error),
     close,
   });
 }

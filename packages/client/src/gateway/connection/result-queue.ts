@@ -130,15 +130,23 @@ export class ResultQueue {
   }
 
   /**
-   * Sends frames until `send` returns false. If `send` throws RangeError, the frame is too large
-   * and is split in half. Returns false if the connection's frames are too small for any result.
+   * Sends frames until `send` returns false. A frame is split in half if its results exceed
+   * `bytesMax`, or if `send` throws RangeError. Returns false if the connection's frames are too
+   * small for any result.
    */
-  flush(send: (parts: readonly Uint8Array[]) => boolean): boolean {
+  flush(
+    send: (parts: readonly Uint8Array[], bytes: number) => boolean,
+    bytesMax = Infinity,
+  ): boolean {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {
+      if (run.usedBytes > bytesMax) {
+        this.#runs.splice(sent, 1, ...run.split());
+        continue;
+      }
       try {
         const executionUs = Math.floor(1_000 * this.executionMs);
-        if (!send(run.toFrame(executionUs))) break;
+        if (!send(run.toFrame(executionUs), run.usedBytes)) break;
         if (run instanceof ResultRun) this.executionMs = 0;
         sent += 1;
       } catch (error) {

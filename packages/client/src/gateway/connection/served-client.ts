@@ -1,5 +1,5 @@
 /** A client that has logged in, and the checks that the handlers of its messages share. */
-import { RslError, type Span } from '@rsl/core';
+import { OverloadedError, RslError, type Span } from '@rsl/core';
 import { checkRole, publishSpan } from '@rsl/core/internal';
 import type { Principal } from '../access/access-control.ts';
 import type { ConnectionLoad } from './connection-load.ts';
@@ -57,3 +57,18 @@ const timeoutMsMax = 2 ** 31 - 1;
 
 export const clampTimeout = (timeoutMs: number): number =>
   Math.min(timeoutMsMax, Math.max(1, timeoutMs));
+
+/** Counts `count` calls for the alarm and the metric, if `error` refuses them for overload. */
+export function countIfOverloaded({ replica }: GatewayContext, error: unknown, count = 1): void {
+  if (error instanceof OverloadedError) replica.relay.load.onRefused(count, error);
+}
+
+/** Throws RSL_OVERLOADED if the user's closed connections still hold too much memory. */
+export function checkAbandoned({ context, load }: ServedClient, count: number): void {
+  try {
+    load.account.checkAbandoned();
+  } catch (error) {
+    countIfOverloaded(context, error, count);
+    throw error;
+  }
+}

@@ -223,3 +223,18 @@ test('shares the encoding of an error only within one piece of work', async () =
   subscribers.get('3')?.onError(error);
   expect(watches.failureBytes).toBeGreaterThan(2_000);
 });
+
+test('a small result overtakes large ones, and the age still covers those', () => {
+  const { acknowledge, confirm, events, flush, request, state, subscribers } = createFixture();
+  request([1, 2, 3]);
+  confirm(false);
+  flush();
+  state.currentAtMs = -100;
+  for (const [i, length] of [300_000, 300_000, 10].entries())
+    subscribers.get(`${i + 1}`)?.onResult(resultOf(new Uint8Array(length)));
+  flush();
+  expect([events.at(-1), state.ageMs]).toEqual(['1 ok,3 ok', 900]);
+  acknowledge();
+  flush();
+  expect([events.at(-1), state.ageMs]).toEqual(['2 ok', 100]);
+});

@@ -13,7 +13,12 @@ import {
   type WatchChange,
   type WatchRequest,
 } from '../../protocol/client-messages.ts';
-import { asQueryError, encodeFailure, isResponseFull } from '../../protocol/query-batch.ts';
+import {
+  asQueryError,
+  encodeFailure,
+  isResponseFull,
+  largeResultBytes,
+} from '../../protocol/query-batch.ts';
 import type { SharedResult, WatchOwner } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
 
@@ -28,6 +33,8 @@ export interface ConnectionWatchesOptions {
   readonly executedThrough: () => Slot;
   /** Called after each attempt to send, which may have changed the connection's memory. */
   readonly onFlushed: () => void;
+  /** Called for each watch that fails. */
+  readonly onFailed?: (error: unknown) => void;
   readonly close: () => void;
 }
 
@@ -138,6 +145,7 @@ export class ConnectionWatches {
   /** Keeps only the encoded error, because its cause can be anything. */
   #onError(id: number, error: unknown): void {
     this.#remove(id);
+    this.#options.onFailed?.(error);
     if (this.#lastFailure === undefined || this.#lastFailure.error !== error) {
       const bytes = new Uint8Array(encodeFailure(asQueryError(error)));
       if (this.#lastFailure === undefined)
@@ -190,11 +198,11 @@ export class ConnectionWatches {
   #currentAtMsAfter(changes: readonly WatchChange[]): number {
     const { hub, owner } = this.#options;
     this.#hubCurrentAtMs = hub?.currentAtMs(owner) ?? -Infinity;
-    // A message takes the failures first, and then the oldest results.
-    let resultCount = changes.length - this.#failures.size;
-    if (resultCount < 0) return this.#currentAtMs;
-    for (const [, { sentCurrentAtMs }] of this.#unsent)
-      if (resultCount-- === 0) return sentCurrentAtMs;
+    // A message takes the failures first, then the oldest results, and then perhaps small ones.
+    let i = this.#failures.size;
+    if (i > changes.length) return this.#currentAtMs;
+    for (const [id, { sentCurrentAtMs }] of this.#unsent)
+      if (changes[i++]?.id !== id) return sentCurrentAtMs;
     return this.#hubCurrentAtMs;
   }
 
@@ -265,7 +273,23 @@ export class ConnectionWatches {
         bytes += value.bytes.length;
       }
     }
+    const isLarge = (changes.at(-1)?.value.bytes.length ?? 0) >= largeResultBytes;
+    if (isLarge) this.#addSmallResults(changes, countMax);
     return changes;
+  }
+
+  /** Lets small results overtake, which would otherwise wait for one message per large result. */
+  #addSmallResults(changes: WatchChange[], countMax: number): void {
+    const takenCount = changes.length - this.#failures.size;
+    if (takenCount < 0) return;
+    let [seenCount, bytes] = [0, 0];
+    for (const [id, { result }] of this.#unsent) {
+      if (changes.length >= countMax || isResponseFull(seenCount, bytes)) return;
+      seenCount += 1;
+      if (seenCount <= takenCount || result.bytes.length >= largeResultBytes) continue;
+      changes.push({ id, isFailure: false, value: result });
+      bytes += result.bytes.length;
+    }
   }
 
   /** Halves the message, or fails its only watch. Any client can ask for a low frame limit. */

@@ -2,6 +2,7 @@
  * A session for local callers: it numbers their commands and sends keep-alives while idle.
  * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
+import type { RelayLoad } from '../../api/relay-types.ts';
 import { ensures } from '@rsl/contracts';
 import type {
   CallOptions,
@@ -25,6 +26,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly #api: ProposalApi<C, R>;
   readonly #relay: Pick<SessionRelay, 'close' | 'keepAlive'>;
   readonly #clock: Clock;
+  readonly #onRefused: RelayLoad['onRefused'];
   readonly #endedController = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
@@ -43,7 +45,9 @@ export class LocalSession<C, R> implements Session<C, R> {
     api: ProposalApi<C, R>,
     relay: Pick<SessionRelay, 'close' | 'keepAlive'>,
     clock: Clock,
+    onRefused: RelayLoad['onRefused'] = () => {},
   ) {
+    this.#onRefused = onRefused;
     this.id = id;
     this.#session = { ...(parseSessionId(id) as SessionKey), acknowledged: 0 };
     this.#api = api;
@@ -141,7 +145,9 @@ export class LocalSession<C, R> implements Session<C, R> {
     const first = this.#nextSequence;
     if (first + count - 1 - this.#session.acknowledged > sessionWindowMax) {
       const reason = `too many pending session commands (sessionWindowMax = ${sessionWindowMax})`;
-      throw new OverloadedError('sessionWindowMax', `${reason}; retry with backoff`);
+      const error = new OverloadedError('sessionWindowMax', `${reason}; retry with backoff`);
+      this.#onRefused(count, error);
+      throw error;
     }
     this.#nextSequence += count;
     this.#lastUsedMs = this.#clock.nowMs();

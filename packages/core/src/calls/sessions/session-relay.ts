@@ -3,6 +3,7 @@ import type { CallOptions, CommandList, ResultListener, SessionRelay } from '../
 import type { RelayOptions, SessionCommandRange } from '../../api/relay-types.ts';
 import { asRslError } from '../../errors/as-rsl-error.ts';
 import {
+  OverloadedError,
   commandUnreadableError,
   InvalidOptionError,
   isRslError,
@@ -105,6 +106,7 @@ export class LocalSessionRelay implements SessionRelay {
     if (owner !== undefined && !isValidOwner(owner))
       throw new InvalidOptionError('owner', 'expected 1 to 64 visible ASCII characters');
     const refusal = this.#machine.sessionRefusal?.() ?? this.#host.sessionRefusal(owner);
+    if (refusal instanceof OverloadedError) this.load.onRefused(1, refusal);
     if (refusal !== undefined) throw refusal;
     const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
     return this.#proposeControl({ kind: 'open', ttlMs, owner }, decode, options);
