@@ -45,7 +45,8 @@ function fieldsOfConnection(frames: readonly Buffer[]): string[] {
     if (Buffer.concat(protocol.encodeClientMessage(message)).length !== frame.length)
       fields.push(`message.${message.kind}, bytes that its decoder ignores`);
     if (message.kind === 'request') requests.set(message.number, message.body.what);
-    if (message.kind !== 'response') return fields;
+    // A client passes a status on as it is, so fields may be added. No released sample has one.
+    if (message.kind !== 'response' || requests.get(message.number) === 'status') return fields;
     const path = `response to ${requests.get(message.number)}`;
     return [...fields, ...listFields(parseJson(message.bytes), path)];
   });

@@ -150,10 +150,9 @@ export const pastBugs: readonly PastBug[] = [
     edits: [
       {
         file: snapshotStore,
-        find: 'try {\n      return await FileSnapshotWriter.open(options, await shouldResume());',
+        find: 'const open = async () => FileSnapshotWriter.open(options, await shouldResume());',
         replace: `const resume = await shouldResume();
-          try {
-            return await FileSnapshotWriter.open(options, resume);`,
+          const open = async () => FileSnapshotWriter.open(options, resume);`,
       },
     ],
   },
