@@ -18,6 +18,8 @@ import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
 const members = '1=127.0.0.1:7401,2=[::1]:7402,3=localhost:7403';
 const startArgs = ['start', '--id', '1', '--members', members];
 const requiredArgs = ['--client', '127.0.0.1:6401', '--data', 'data/1'];
+/** For addresses beyond loopback, because the checkout may be on tmpfs. */
+const exposedArgs = [...requiredArgs, '--allow-memory-storage'];
 const tlsArgs = ['--tls-cert', '1.crt', '--tls-key', '1.key', '--tls-ca', 'ca.crt'];
 
 /** Returns the parsed settings or, on failure, the exit code followed by the error line. */
@@ -56,6 +58,7 @@ test('omitted options take their defaults', async () => {
     skipSlots: [],
     skipWithout: [],
     isolation: 'inline',
+    allowMemoryStorage: false,
     allowPlaintext: false,
     logLevel: 'info',
     logFormat: 'json',
@@ -215,7 +218,7 @@ test('--allow-plaintext permits non-loopback addresses', async () => {
     '0.0.0.0:7401',
     '--allow-plaintext',
   ];
-  expect(await parse(...startArgs, ...requiredArgs, ...plaintextArgs)).toMatchObject({
+  expect(await parse(...startArgs, ...exposedArgs, ...plaintextArgs)).toMatchObject({
     client: { host: '0.0.0.0', port: 6401 },
     listen: { host: '0.0.0.0', port: 7401 },
   });
@@ -223,7 +226,7 @@ test('--allow-plaintext permits non-loopback addresses', async () => {
 
 test('TLS permits non-loopback addresses', async () => {
   const addresses = ['--client', '0.0.0.0:6401', '--listen', '0.0.0.0:7401'];
-  expect(await parse(...startArgs, ...requiredArgs, ...addresses, ...tlsArgs)).toMatchObject({
+  expect(await parse(...startArgs, ...exposedArgs, ...addresses, ...tlsArgs)).toMatchObject({
     allowPlaintext: false,
     tlsCert: '1.crt',
   });
@@ -277,7 +280,7 @@ test('--group-version-max accepts only versions that this server supports', asyn
 
 test('the port for operators is checked, and with RDMA is local unless it has logins', async () => {
   const start = (list: string, ...args: string[]) =>
-    parse('start', '--id', '1', '--members', list, ...requiredArgs, ...args);
+    parse('start', '--id', '1', '--members', list, ...exposedArgs, ...args);
   const rdma = ['1=rdma:10.9.0.1:7401', '--transport', 'rdma'] as const;
   const local = { listenRsl: { host: '127.0.0.1', port: 7401 } };
   expect(await start(...rdma)).toMatchObject(local);
