@@ -55,13 +55,20 @@ export class CommandCosts {
     this.#forEachCall(bytes, start, end, this.#addToSum);
   };
 
-  /** Returns the expected time of the commands between consecutive `offsets`. */
+  /**
+   * Returns the expected time of the executed commands between consecutive `offsets`. A kind that
+   * has never been timed counts as nothing, because its calls must have been refused.
+   */
   estimateAll(bytes: Uint8Array, offsets: Uint32Array): number {
     this.estimatedMs = 0;
     for (let i = 1; i < offsets.length; i += 1)
-      this.#forEachCall(bytes, offsets[i - 1] as number, offsets[i] as number, this.#addToSum);
+      this.#forEachCall(bytes, offsets[i - 1] as number, offsets[i] as number, this.#addIfTimed);
     return this.estimatedMs;
   }
+
+  readonly #addIfTimed = (kind: number, calls: number): void => {
+    if (this.#costs[kind] !== undefined) this.#addToSum(kind, calls);
+  };
 
   readonly #addToSum = (kind: number, calls: number): void => {
     this.estimatedMs += calls * this.callMsOf(kind);

@@ -13,8 +13,12 @@ import {
 } from './directory.ts';
 import { readFirstBlock, readSegmentHeader } from './segment-header.ts';
 
-/** How the log's files begin: with a magic number, an identity, or the ID of a boot. */
-const ownStart = /^(RSL[se]|\{"format":|([0-9a-f-]{12,36}|unknown)\n$)/;
+/**
+ * How the log's files begin: with a magic number, an identity, or the ID of a boot. A torn write
+ * can leave only the first bytes of a magic number or an identity.
+ */
+const ownStart =
+  /^(RSL[se]|\{"format":|([0-9a-f-]{12,36}|unknown)\n$|(R|RS|RSL|\{("[format]*"?)?)\0*$)/;
 
 /**
  * Throws RSL_STORAGE_UNUSABLE if this process may not use the log's files. Throws RSL_WRONG_STORE

@@ -28,8 +28,12 @@ const times = <T>(count: number, create: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => create(i));
 
 /** Multicalls stay small until their commands are known to be fast. */
-const warmUp = (echo: (value: unknown) => Promise<unknown>) =>
-  Promise.all(times(15, (i) => echo(i)));
+async function warmUp(echo: (value: unknown) => Promise<unknown>) {
+  const results = [];
+  for (let round = 0; round < 5; round += 1)
+    results.push(...(await Promise.all(times(15, (i) => echo(i)))));
+  return results;
+}
 
 test.each([1, 2])('a burst on replica %i executes in order, in few commands', async (id) => {
   const group = await new MachineGroup(recorder).createGroup();

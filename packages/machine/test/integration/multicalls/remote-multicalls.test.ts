@@ -65,7 +65,7 @@ async function start(groupOptions?: GroupOptions, clientOptions?: ClientOptions)
   };
   /** Multicalls stay small until their commands are known to be fast. */
   const warmUp = async (call: () => Promise<unknown>): Promise<void> => {
-    await Promise.all(times(4, call));
+    await Promise.all(times(64, call));
     await commands.clear();
     commandCount = 0;
   };
@@ -199,7 +199,8 @@ describe('limits', () => {
   });
 
   test('calls whose results are gone have an unknown outcome', async () => {
-    const { commands, group, leader } = await start();
+    const { commands, group, leader, warmUp } = await start();
+    await warmUp(() => commands.large(0));
     const executedThrough = leader.executedThrough;
     const calls = outcomesOf(
       times(6, () => commands.large(sessionLimits.sessionResultBytesMax / 4)),
