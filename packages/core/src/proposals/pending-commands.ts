@@ -126,7 +126,15 @@ export class PendingCommands {
   get freeWeight(): number {
     const { pendingCommandsMax } = this.#options.limits;
     const freeInRing = ringFactor * pendingCommandsMax - (this.#tail - this.#head);
-    return Math.min(freeInRing, pendingCommandsMax - this.#count - this.#extraWeight);
+    const weight = this.#count + this.#extraWeight - this.#urgentWeightInReserve;
+    return Math.min(freeInRing, pendingCommandsMax - weight);
+  }
+
+  /** This weight takes no room from callers that keep the queue just full. */
+  get #urgentWeightInReserve(): number {
+    const { weight } = this.turns.urgent;
+    const reserve = reserveShare * this.#options.limits.pendingCommandsMax;
+    return weight === 0 ? 0 : Math.min(weight, Math.floor(reserve));
   }
 
   /**
@@ -249,7 +257,7 @@ export class PendingCommands {
     // The error advises splitting an oversized call, which is impossible with a single command.
     if (excessBytes > share * pendingBytesMax)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, count > 1 ? bytes : 0);
-    if (excessWeight > share * pendingCommandsMax)
+    if (excessWeight > Math.max(0, share * pendingCommandsMax - this.#urgentWeightInReserve))
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
