@@ -1,5 +1,6 @@
 /** The public interface of a replica: its methods, their options, and its events. */
 import type { EventEmitter } from 'node:events';
+import type { CallOptions, ProposeOptions, ReadLevel, ResultListener } from './call-types.ts';
 import type { ElectionControls } from './election-api.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
@@ -16,53 +17,13 @@ import type { PeerReport, ReplicaStatus } from './replica-status.ts';
 import type { SkipProgress, SkipSlotOptions } from './skips.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from './replica-metrics.ts';
 
-/** Options common to all asynchronous calls. */
-export interface CallOptions {
-  /** How long to keep trying, across leader changes: 1 to 2^31 − 1 ms. Defaults to 10,000. */
-  readonly timeoutMs?: number;
-  /** Aborts the call with RSL_ABORTED, or RSL_OUTCOME_UNKNOWN if the command was already sent. */
-  readonly signal?: AbortSignal;
-}
-
-/** Options for one command. */
-export interface ProposeOptions extends CallOptions {
-  /** Executes the command alone in its slot, instead of in a batch with others. Default: false. */
-  readonly exclusive?: boolean;
-  /**
-   * Like `exclusive`, but also makes this command the last that the leader proposes in its term.
-   * The leader then transfers leadership, or begins a new term if no member takes over. Later
-   * commands wait for the next term. Not available to remote clients. Default: false.
-   */
-  readonly last?: boolean;
-}
+export type { CallOptions, ProposeOptions, ReadLevel, ResultListener };
 
 /** Options for closing a replica. */
 export interface CloseOptions {
   /** Whether a leader transfers leadership first (the default). If false, it stops at once. */
   readonly transfer?: boolean;
 }
-
-/** Receives the outcome of each command of `proposeMany`, in order unless the leader changes. */
-export interface ResultListener {
-  /** Command `i` of the call was executed and returned `result`. */
-  result(i: number, result: Uint8Array): void;
-  /**
-   * If defined, this is called instead of `result`, to avoid an allocation per command. The result
-   * is `bytes.subarray(start, end)` and is valid only during the call.
-   */
-  resultRange?(i: number, bytes: Uint8Array, start: number, end: number): void;
-  /** Command `i` failed. `error.outcome` indicates whether the command may still execute. */
-  error(i: number, error: RslError): void;
-}
-
-/**
- * The consistency level of a read.
- * - `linearizable`: reflects every command acknowledged to any caller before the read began.
- * - `atLeast`: waits until the given slot has executed; works on any replica, even a non-voter.
- *   Pass the highest slot seen so far for monotonic reads and read-your-writes.
- * - `local`: reflects the current state of this replica, which may be stale.
- */
-export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 
 /**
  * One term as leader. Another replica may become leader before this one finds out, so protect any

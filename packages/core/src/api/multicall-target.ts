@@ -1,7 +1,7 @@
 /** What `@rsl/machine` needs from a replica or a client to pack many calls into one command. */
 import type { RslError } from '../errors/errors.ts';
 import type { AbortListeners } from '../system/abort-listeners.ts';
-import type { ProposeOptions, ResultListener } from './api.ts';
+import type { ProposeOptions, ResultListener } from './call-types.ts';
 
 /** A call that ends early if its signal aborts. */
 export interface Cancelable {

@@ -1,6 +1,6 @@
 /** What the other `@rsl` packages need from a replica beyond its public methods. */
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { CallOptions, ReadLevel } from './api.ts';
+import type { CallOptions, ReadLevel } from './call-types.ts';
 import type { MulticallTarget } from './multicall-target.ts';
 
 /** See `Replica.internals`. */

@@ -22,7 +22,7 @@ test('the next line reports the suppressed ones, which asking alone does not add
 
 test('further keys wait until an interval ends, and their lines are counted', () => {
   const limit = new LogLimit({ keysMax: 2 });
-  const lines = [...'abacd'].map((key) => limit.tryLog(key, 0));
+  const lines = ['a', 'b', 'a', 'c', 'd'].map((key) => limit.tryLog(key, 0));
   expect(lines).toEqual([0, 0, undefined, undefined, undefined]);
   expect(limit.tryLog('e', 10_000)).toBe(3);
 });

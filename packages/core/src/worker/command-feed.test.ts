@@ -174,10 +174,7 @@ test('completes a fragmented command even if nothing follows it', () => {
 
 test('combines concurrent reads into one and forwards its cancellation', async () => {
   const { application, feed, drain } = createFixture();
-  const reads = [
-    application.desk.barrier('linearizable', 1e9, {}),
-    application.desk.barrier('linearizable', 1e9, {}),
-  ];
+  const reads = [1, 2].map(async () => application.desk.barrier('linearizable', 1e9, {}));
   feed.pump();
   feed.cancelReads([1]);
   feed.pump();
