@@ -26,13 +26,16 @@ const memoryMs = 20;
 /** Copying and sending this many bytes of results counts as at least a millisecond. */
 const resultBytesPerMs = 128 * 1024;
 
+const initialCostOf = (ms: number): Cost => ({ ms, calls: 1, callMs: ms, newCalls: 0 });
+
 /** Most encodings start with the type of the command, and larger commands tend to take longer. */
 const byFirstByte: ForEachCall = (bytes, start, end, visit) =>
   visit(start < end ? (bytes[start] as number) : 0, 1 + ((end - start) >> 8));
 
 export class CommandCosts {
   readonly #forEachCall: ForEachCall;
-  readonly #initialMs: number;
+  /** What is assumed of a kind that has never been timed. */
+  readonly #untimed: Readonly<Cost>;
   /** By kind. */
   readonly #costs: (Cost | undefined)[] = [];
   readonly #counted: Cost[] = [];
@@ -41,12 +44,11 @@ export class CommandCosts {
 
   constructor(forEachCall?: ForEachCall) {
     this.#forEachCall = forEachCall ?? byFirstByte;
-    this.#initialMs = forEachCall === undefined ? initialBytesMs : initialCallMs;
+    this.#untimed = initialCostOf(forEachCall === undefined ? initialBytesMs : initialCallMs);
   }
 
   callMsOf(kind: number): number {
-    const cost = this.#costs[kind];
-    return cost === undefined ? this.#initialMs : cost.callMs; // With `?.`, V8 would box it.
+    return (this.#costs[kind] ?? this.#untimed).callMs;
   }
 
   /** Sets `estimatedMs` to the expected time of the command in the range [start, end). */
@@ -75,12 +77,7 @@ export class CommandCosts {
   };
 
   readonly #count = (kind: number, calls: number): void => {
-    const cost = (this.#costs[kind] ??= {
-      ms: this.#initialMs,
-      calls: 1,
-      callMs: this.#initialMs,
-      newCalls: 0,
-    });
+    const cost = (this.#costs[kind] ??= initialCostOf(this.#untimed.callMs));
     if (cost.newCalls === 0) this.#counted.push(cost);
     cost.newCalls += calls;
   };
