@@ -63,6 +63,11 @@ export class LateCalls {
     this.#hasNewAnswer = true;
   }
 
+  /** Until when calls are refused at once if too many wait ahead of them, or 0. */
+  get limitedUntilMs(): number {
+    return this.#limit?.untilMs ?? 0;
+  }
+
   /** Call when a call finds the queue empty. */
   endOverload(): void {
     this.#limit = undefined;

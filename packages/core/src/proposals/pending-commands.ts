@@ -175,7 +175,8 @@ export class PendingCommands {
     this.#readVersions(call);
     if (source.weight === 0) this.turns.keep(source);
     else this.ring.link(source.last, first);
-    if (source.queuedCount === 0) source.lateCalls.endOverload();
+    const waitingCount = source.client === undefined ? source.queuedCount : this.#queuedCount;
+    if (waitingCount === 0) source.lateCalls.endOverload();
     source.last = first + count - 1;
     source.weight += weight;
     source.bytes += bytes;

@@ -253,3 +253,16 @@ test('callers that keep coming back do not starve a burst', () => {
   run(3_000);
   expect(burstCount).toBeGreaterThan(10);
 });
+
+test('forgets an overloaded client once the overload has ended', () => {
+  const { proposals, propose, repeat, run } = createGroup();
+  const { turns } = proposals.pending;
+  run(
+    2_000,
+    repeat(5, () => propose(1_000, undefined, { client: 'flood' })),
+  );
+  const source = turns.sourceOf('flood');
+  expect(source.lateCalls.limitedUntilMs).toBeGreaterThan(0);
+  run(2_000);
+  expect(turns.sourceOf('flood')).not.toBe(source);
+});

@@ -232,15 +232,18 @@ export class ProposalQueue {
     const hasNewAnswer = this.#hasNewAnswer;
     this.#hasNewAnswer = false;
     this.renewer.onTick(nowMs);
+    pending.turns.onTick(nowMs);
     if (pending.count === 0) pending.ring.shrink();
     if (pending.queuedCount === 0) window.endBurst();
     if (pending.queuedCount === 0 || !hasNewAnswer) return 0;
     let weight = 0;
+    let backlogMs = window.executionMs;
     for (const source of pending.turns.listWaiting()) {
       if (source === pending.turns.urgent) continue;
       const calls = pending.unsentCallsOf(source, this.#renewSessionOf);
       source.lateCalls.onAnswer();
-      weight += source.lateCalls.refuse(calls, nowMs, window.roundTripMs, window.executionMs);
+      weight += source.lateCalls.refuse(calls, nowMs, window.roundTripMs, backlogMs);
+      if (source.queuedCount > 0) backlogMs += pending.turns.typicalTurnMs;
     }
     return weight;
   }

@@ -36,8 +36,11 @@ export class Source {
 export class Turns {
   readonly own = new Source();
   readonly urgent = new Source();
-  /** The clients that have pending commands. */
+  /** How long the recent turns have taken, while several sources were waiting. */
+  typicalTurnMs = 0;
+  /** The clients that have pending commands, or are in `#limited`. */
   readonly #clients = new Map<SessionId, Source>();
+  readonly #limited = new Set<Source>();
   #current: Source | undefined;
   #waitingCount = 0;
 
@@ -51,9 +54,24 @@ export class Turns {
     if (source.client !== undefined) this.#clients.set(source.client, source);
   }
 
-  /** Call when a source has no pending command left. */
-  forget({ client }: Source): void {
-    if (client !== undefined) this.#clients.delete(client);
+  /**
+   * Call when a source has no pending command left. An overloaded client has only a few commands
+   * here at a time, so it is remembered for as long as its late ones limit its queue.
+   */
+  forget(source: Source): void {
+    if (source.client === undefined) return;
+    if (source.lateCalls.limitedUntilMs > 0) this.#limited.add(source);
+    else this.#clients.delete(source.client);
+  }
+
+  onTick(nowMs: number): void {
+    if (this.#limited.size === 0) return;
+    for (const source of this.#limited) {
+      if (source.lateCalls.limitedUntilMs > nowMs && this.#waitingCount > 0) continue;
+      this.#limited.delete(source);
+      source.lateCalls.endOverload();
+      if (source.weight === 0) this.forget(source);
+    }
   }
 
   /** Lets a source wait: behind the others, or ahead of them if it is the urgent one. */
@@ -95,6 +113,7 @@ export class Turns {
   charge(source: Source, ms: number): void {
     const isAlone = this.#waitingCount === (source.queuedCount > 0 ? 1 : 0);
     source.creditMs = isAlone ? 0 : source.creditMs - ms;
+    if (!isAlone) this.typicalTurnMs += (ms - this.typicalTurnMs) / 16;
     if (source.creditMs <= 0 && this.#current === source) this.#current = source.next;
   }
 
@@ -103,6 +122,7 @@ export class Turns {
     return source === this.urgent ? turnMs * (this.#waitingCount - 1) : turnMs;
   }
 
+  /** In the order of their turns. */
   listWaiting(): Source[] {
     const sources: Source[] = [];
     for (let one = this.#current; one !== undefined && one !== sources[0]; one = one.next)
