@@ -258,7 +258,7 @@ test('forgets an overloaded client once the overload has ended', () => {
   const { proposals, propose, repeat, run } = createGroup();
   const { turns } = proposals.pending;
   run(
-    2_000,
+    800,
     repeat(5, () => propose(1_000, undefined, { client: 'flood' })),
   );
   const source = turns.sourceOf('flood');
