@@ -102,7 +102,7 @@ export const readMutants: readonly Mutant[] = [
     name: 'Q3: resolves an atLeast read before its slot executes',
     file: 'packages/core/src/application/local-application.ts',
     find: 'progress.execute(slot, value, live);',
-    replace: `desk.barriers.onExecuted(slot);
+    replace: `scheduler.barriers.onExecuted(slot);
     progress.execute(slot, value, live);`,
     killer: 'packages/core/src/application/local-application.test.ts',
   },

@@ -1,5 +1,5 @@
 /** Creates the `StateMachineRunner` of a running replica, with its journal and its timing. */
-import type { FrontDesk, FrontDeskOptions } from '../calls/front-desk.ts';
+import type { CallScheduler, CallSchedulerOptions } from '../calls/call-scheduler.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { InstrumentedStateMachine } from '../metrics/metrics.ts';
 import type { RecordedDivergence } from '../paxos/log-record.ts';
@@ -13,7 +13,7 @@ import { OutcomeJournal } from './outcome-journal.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { type OpenedPosition, StoredState } from './stored-state.ts';
 
-export interface CreateRunnerOptions extends FrontDeskOptions {
+export interface CreateRunnerOptions extends CallSchedulerOptions {
   readonly group: string;
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: Iterable<Slot>;
@@ -38,7 +38,7 @@ interface RunnerHooks {
 
 export function createRunner(
   options: CreateRunnerOptions,
-  { commands, costs, onRefused }: FrontDesk,
+  { commands, costs, onRefused }: CallScheduler,
   { onException, onSlowExecution }: RunnerHooks,
 ): StateMachineRunner {
   const { clock, limits, metrics, self, skip, stateMachine } = options;

@@ -46,8 +46,8 @@ function setUp(machine = new FailingMachine()) {
 test('resolves a read at a slot once that slot has executed (Q3)', async () => {
   const { application } = setUp();
   const resolved: number[] = [];
-  const read = Promise.resolve(application.desk.barrier({ atLeast: 2 }, 1e9, {})).then((slot) =>
-    resolved.push(slot),
+  const read = Promise.resolve(application.scheduler.barrier({ atLeast: 2 }, 1e9, {})).then(
+    (slot) => resolved.push(slot),
   );
   application.execute(1, batch);
   application.execute(2, batch);
@@ -58,7 +58,7 @@ test('resolves a read at a slot once that slot has executed (Q3)', async () => {
 test('does not resolve a read at a slot whose execution fails (Q3)', async () => {
   // If it resolved early, the caller would read a state that does not include the slot.
   const { application, machine } = setUp();
-  const read = application.desk.barrier({ atLeast: 1 }, 1e9, {});
+  const read = application.scheduler.barrier({ atLeast: 1 }, 1e9, {});
   machine.fails = true;
   expect(() => application.execute(1, batch)).toThrowError('broken');
   application.close(undefined);
@@ -67,10 +67,10 @@ test('does not resolve a read at a slot whose execution fails (Q3)', async () =>
 
 test('wakes the engine on a proposal, and rejects proposals on low disk space (S5)', () => {
   const { application, engine } = setUp();
-  application.desk.propose([Uint8Array.of(1)], sink, 1e9);
+  application.scheduler.propose([Uint8Array.of(1)], sink, 1e9);
   expect(engine.wakes).toBe(1);
   engine.isBlockedByFullLog = true;
-  expect(() => application.desk.propose([Uint8Array.of(2)], sink, 1e9)).toThrowError(
+  expect(() => application.scheduler.propose([Uint8Array.of(2)], sink, 1e9)).toThrowError(
     expect.objectContaining({ code: 'RSL_STORAGE_FULL' }) as Error,
   );
   expect(application.commands.pending).toMatchObject({ count: 1, bytes: 1 });
@@ -78,10 +78,10 @@ test('wakes the engine on a proposal, and rejects proposals on low disk space (S
 
 test('rejects pending and new calls with RSL_CLOSED after a close', async () => {
   const { application } = setUp();
-  const pending = application.desk.barrier('linearizable', 1e9, {});
+  const pending = application.scheduler.barrier('linearizable', 1e9, {});
   application.close(undefined);
   await expect(pending).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-  expect(() => application.desk.propose([], sink, 1e9)).toThrowError(
+  expect(() => application.scheduler.propose([], sink, 1e9)).toThrowError(
     expect.objectContaining({ code: 'RSL_CLOSED' }) as Error,
   );
 });
@@ -90,7 +90,11 @@ test('fails sent and unsent commands with different outcomes on close', () => {
   const { application } = setUp();
   const codes: string[] = [];
   const commands = [Uint8Array.of(1), Uint8Array.of(2)];
-  application.desk.propose(commands, { ...sink, error: (_, { code }) => codes.push(code) }, 1e9);
+  application.scheduler.propose(
+    commands,
+    { ...sink, error: (_, { code }) => codes.push(code) },
+    1e9,
+  );
   application.commands.takeSubBatch({ configuration: 1, round: 1, proposer: 1 }, 1, 1_000);
   application.close(undefined);
   expect(codes).toEqual(['RSL_OUTCOME_UNKNOWN', 'RSL_CLOSED']);
@@ -113,11 +117,11 @@ test('delays reads until a snapshot has loaded completely', async () => {
   const loading = application.state.load(3, pausedImage());
   const resolved: string[] = [];
   const reads = [0, 1, 3].map(async (slot) => {
-    resolved.push(`${slot} at ${await application.desk.barrier({ atLeast: slot }, 1e9, {})}`);
+    resolved.push(`${slot} at ${await application.scheduler.barrier({ atLeast: slot }, 1e9, {})}`);
   });
   // The engine can hold a read that was ready before the load, and release it during the load.
   reads.push(
-    Promise.resolve(application.desk.barrier('linearizable', 1e9, {})).then(
+    Promise.resolve(application.scheduler.barrier('linearizable', 1e9, {})).then(
       (slot) => void resolved.push(`latest at ${slot}`),
     ),
   );

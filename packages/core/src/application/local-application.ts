@@ -1,6 +1,6 @@
 /**
  * Executes slots on the state machine, while the engine runs the protocol. It is the engine's view
- * of this thread, so it passes whatever concerns the callers on to their `FrontDesk`.
+ * of this thread, so it passes whatever concerns the callers on to their `CallScheduler`.
  *
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
@@ -9,7 +9,7 @@ import { requires } from '@rsl/contracts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Application, Engine, HeapNews, ServiceEffect } from '../boundary.ts';
-import { FrontDesk, type FrontDeskHost } from '../calls/front-desk.ts';
+import { CallScheduler, type CallSchedulerHost } from '../calls/call-scheduler.ts';
 import { CommandExceptionError, type RslError } from '../errors/errors.ts';
 import { argumentOf, errorForLog } from '../errors/error-for-log.ts';
 import { LogLimit } from '../errors/log-limit.ts';
@@ -46,17 +46,17 @@ export interface LocalApplicationOptions
   readonly emit: EmitEvent;
 }
 
-type ApplicationEngine = FrontDeskHost['engine'] & Pick<Engine, 'call' | 'onSlowExecution'>;
+type ApplicationEngine = CallSchedulerHost['engine'] & Pick<Engine, 'call' | 'onSlowExecution'>;
 
 export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
-  implements Application, FrontDeskHost
+  implements Application, CallSchedulerHost
 {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
   readonly alarms: AlarmList;
-  readonly desk: FrontDesk;
-  readonly commands: FrontDesk['commands'];
+  readonly scheduler: CallScheduler;
+  readonly commands: CallScheduler['commands'];
   readonly progress: StateMachineRunner;
   /** What a snapshot saves and loads. */
   readonly state: LocalReplicatedState;
@@ -83,13 +83,13 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
     const alarms = (this.alarms = new AlarmList('application', logger, this.emit));
-    const desk = (this.desk = new FrontDesk(options, this, alarms));
-    this.commands = desk.commands;
-    const runner = (this.progress = createRunner(options, desk, {
+    const scheduler = (this.scheduler = new CallScheduler(options, this, alarms));
+    this.commands = scheduler.commands;
+    const runner = (this.progress = createRunner(options, scheduler, {
       onSlowExecution: () => this.engine.onSlowExecution?.(),
       onException: (...details) => this.#onException(...details),
     }));
-    this.#monitor = new MachineMonitor(options, { alarms, desk, runner });
+    this.#monitor = new MachineMonitor(options, { alarms, scheduler, runner });
     this.state = new LocalReplicatedState(runner, stateMachine, heap);
     this.#sharedHeap = heap && SharedHeap.of(heap);
     if (options.recordedDivergence !== undefined)
@@ -114,15 +114,15 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   /** Executes a decided slot. `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
-    const { desk, progress } = this;
-    desk.answers.beforeSlot(slot, this.holdsAnswers);
+    const { scheduler, progress } = this;
+    scheduler.answers.beforeSlot(slot, this.holdsAnswers);
     this.#heapGuard?.beforeSlot(value.bytes.length);
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else progress.execute(slot, value, live);
     this.#heapGuard?.afterSlot(value.bytes.length);
     if (progress.settings.release?.slot === slot) this.#monitor.logSwitch(slot);
     if (!this.isLoading) this.#monitor.update();
-    if (this.isReadable) desk.barriers.onExecuted(slot);
+    if (this.isReadable) scheduler.barriers.onExecuted(slot);
     this.#options.snapshots?.onExecuted(slot, value);
   }
 
@@ -170,7 +170,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       'application-1: a snapshot is loaded before the engine continues after it (R8)',
     );
     if (!this.isLoading) this.#monitor.update();
-    this.desk.barriers.resolveThrough(this.progress.executedThrough);
+    this.scheduler.barriers.resolveThrough(this.progress.executedThrough);
   }
 
   onReleaseMissing(id: string | undefined): void {
@@ -186,7 +186,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   get snapshotsContext(): Pick<SnapshotsServiceContext, 'divergence' | 'setAlarms' | 'state'> {
     return {
       state: this.state,
-      divergence: () => this.desk.refusals.divergence,
+      divergence: () => this.scheduler.refusals.divergence,
       setAlarms: (alarms) => this.alarms.set(this.state, alarms),
     };
   }
@@ -215,9 +215,9 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   setDivergence(error: RslError | undefined): void {
     const { self: member, snapshots } = this.#options;
-    if ((error === undefined) === (this.desk.refusals.divergence === undefined)) return;
+    if ((error === undefined) === (this.scheduler.refusals.divergence === undefined)) return;
     // Acknowledge nothing more, so that the backup has every result that this replica has returned.
-    this.desk.refuseAll('divergence', error);
+    this.scheduler.refuseAll('divergence', error);
     if (error === undefined) return this.alarms.set(this, []);
     this.#counts.divergences += 1;
     this.alarms.set(this, [{ kind: 'diverged', member, message: error.message }], error);
@@ -225,7 +225,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   }
 
   get condition(): Application['condition'] {
-    const { divergence, release } = this.desk.refusals;
+    const { divergence, release } = this.scheduler.refusals;
     const refusesCalls = divergence !== undefined || release !== undefined;
     return { alarms: this.alarms.active.map(({ kind }) => kind), isBlocked: false, refusesCalls };
   }
@@ -235,7 +235,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   /** Starts to watch the heap, if there is one. Call once the engine runs. */
   guardHeap(): void {
     const { heap } = this.#options;
-    if (heap === undefined || this.desk.refusals.closed !== undefined) return;
+    if (heap === undefined || this.scheduler.refusals.closed !== undefined) return;
     this.#sharedHeap?.sessionTables.add(this.progress.sessions);
     const guard: HeapGuard = (this.#heapGuard = new HeapGuard({
       ...this.#options,
@@ -243,10 +243,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       progress: this.progress,
       // Ignore errors: the call fails only if the replica has stopped.
       sendReport: (...args) => void this.engine.call('setHeapReport', ...args).catch(() => {}),
-      setWindow: (bytes) => this.desk.setWindowBytes(bytes),
+      setWindow: (bytes) => this.scheduler.setWindowBytes(bytes),
       onAlarmsChanged: () => {
         this.alarms.set(guard, guard.alarms);
-        this.desk.setFullHeap(guard.refusal);
+        this.scheduler.setFullHeap(guard.refusal);
       },
     }));
     guard.start();
@@ -269,32 +269,32 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   // ---- the callers
 
   get isIdle(): boolean {
-    return this.desk.isIdle;
+    return this.scheduler.isIdle;
   }
 
   get awaitsDecisions(): boolean {
-    if (!this.desk.isIdle || this.progress.executedSlots.hasReaders) return true;
+    if (!this.scheduler.isIdle || this.progress.executedSlots.hasReaders) return true;
     return this.#options.stateMachine.hasWaitingClients === true;
   }
 
   get awaitedSlot(): Slot {
-    return this.desk.answers.awaitedSlot;
+    return this.scheduler.answers.awaitedSlot;
   }
 
   releaseAnswers(through: Slot): void {
-    this.desk.answers.release(through);
+    this.scheduler.answers.release(through);
   }
 
   takeReadRequest(): ReadId | undefined {
-    return this.desk.barriers.takeReadRequest();
+    return this.scheduler.barriers.takeReadRequest();
   }
 
   onReadReady(read: ReadId): void {
-    this.desk.onReadReady(read);
+    this.scheduler.onReadReady(read);
   }
 
   expire(nowMs: number): readonly ReadId[] {
-    return this.desk.expire(nowMs);
+    return this.scheduler.expire(nowMs);
   }
 
   /** Called after each iteration of the engine's loop. This class has nothing to flush. */
@@ -302,15 +302,15 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   /** The error that stopped the replica, if any. */
   get failure(): RslError | undefined {
-    return this.desk.refusals.closed?.failure;
+    return this.scheduler.refusals.closed?.failure;
   }
 
   close(failure: RslError | undefined): void {
-    if (this.desk.refusals.closed !== undefined) return;
+    if (this.scheduler.refusals.closed !== undefined) return;
     this.#heapGuard?.stop();
     this.progress.journal.close();
     this.#sharedHeap?.sessionTables.delete(this.progress.sessions);
-    this.desk.close(failure);
+    this.scheduler.close(failure);
     this.progress.executedSlots.close(failure);
   }
 
@@ -321,6 +321,6 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.progress;
     const batchCounts = { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
-    return { ...this.#counts, ...batchCounts, callsRefused: this.desk.refusedCount };
+    return { ...this.#counts, ...batchCounts, callsRefused: this.scheduler.refusedCount };
   }
 }

@@ -2,7 +2,7 @@
  * Reports what the executed slots have done to the state machine: its own alarms, a stuck timer,
  * and the outcome of a switch of releases. Calls are refused while no release can run.
  */
-import type { FrontDesk } from '../calls/front-desk.ts';
+import type { CallScheduler } from '../calls/call-scheduler.ts';
 import { type GroupRelease, isRetriedWith } from '../codec/group-settings.ts';
 import { RslError } from '../errors/errors.ts';
 import { missingReleaseError } from '../errors/missing-release.ts';
@@ -24,7 +24,7 @@ export interface MachineMonitorOptions {
 
 interface Parts {
   readonly alarms: AlarmList;
-  readonly desk: FrontDesk;
+  readonly scheduler: CallScheduler;
   readonly runner: StateMachineRunner;
 }
 
@@ -49,7 +49,10 @@ export class MachineMonitor {
 
   onReleaseMissing(id: string | undefined): void {
     this.#isReleaseMissing = id !== undefined;
-    this.#parts.desk.refuseAll('release', id === undefined ? undefined : missingReleaseError(id));
+    this.#parts.scheduler.refuseAll(
+      'release',
+      id === undefined ? undefined : missingReleaseError(id),
+    );
   }
 
   /** Call after a slot that has attempted a switch of releases. */
@@ -96,7 +99,7 @@ export class MachineMonitor {
     const awaitsRetry = release === this.#releaseAtStart && isRetriedWith(release, memoryBytesMax);
     const isStopped = failure && release.id === undefined && !awaitsRetry;
     const error = isStopped ? new RslError('RSL_UPGRADE_FAILED', failure) : undefined;
-    if (!this.#isReleaseMissing) this.#parts.desk.refuseAll('release', error);
+    if (!this.#isReleaseMissing) this.#parts.scheduler.refuseAll('release', error);
     this.#parts.alarms.set(this, alarms);
   }
 }

@@ -28,7 +28,7 @@ export class TransferApi {
     checkCallOptions(options);
     const { signal } = options;
     const timeoutMs = timeoutOf(options.timeoutMs);
-    this.#application.desk.refusals.throwIfClosed();
+    this.#application.scheduler.refusals.throwIfClosed();
     if (signal?.aborted) throw abortedError(signal.reason);
     const id = (this.#lastCallId += 1);
     // Cancelling fails only if the engine has stopped, which also ends the transfer.

@@ -31,7 +31,7 @@ import type { Engine } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { checkNotExecuted } from '../application/restore.ts';
 import { LocalSession } from '../calls/sessions/local-session.ts';
-import type { FrontDesk } from '../calls/front-desk.ts';
+import type { CallScheduler } from '../calls/call-scheduler.ts';
 import { shareOf } from '../calls/work-share.ts';
 import { LocalQueries } from '../calls/reads/local-queries.ts';
 import { LocalSessionRelay } from '../calls/sessions/session-relay.ts';
@@ -104,7 +104,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #streamEnds: StreamEndPacer;
   readonly relay: LocalSessionRelay; // Opens sessions and proposes commands on behalf of clients.
   readonly internals: ReplicaInternals;
-  readonly #desk: FrontDesk;
+  readonly #scheduler: CallScheduler;
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
@@ -114,12 +114,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#options = options;
     this.#context = context;
     const { application, codec } = context;
-    const desk = (this.#desk = application.desk);
+    const scheduler = (this.#scheduler = application.scheduler);
     this.#clock = context.clock;
     this.#streamEnds = new StreamEndPacer(context.clock);
     this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
-      target: desk,
+      target: scheduler,
       codec,
       clock: this.#clock,
       logger: context.logger,
@@ -128,7 +128,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     });
     this.internals = this.#createInternals();
     this.#transferApi = new TransferApi(application, context.engine);
-    const throwIfClosed = (): void => this.#desk.refusals.throwIfClosed();
+    const throwIfClosed = (): void => this.#scheduler.refusals.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     codec.setCommandBytesMax?.(this.limits.commandBytesMax);
     // Defer the stop, because the engine may be in the middle of a turn.
@@ -140,17 +140,17 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       load: {
         roundTripMs: () => context.engine.roundTripMs,
         sinceLastResultMs: () => this.#clock.nowMs() - application.commands.executedAtMs,
-        executionMsOf: ({ bytes, offsets }) => desk.costs.estimateAll(bytes, offsets),
-        onRefused: desk.onRefused,
+        executionMsOf: ({ bytes, offsets }) => scheduler.costs.estimateAll(bytes, offsets),
+        onRefused: scheduler.onRefused,
       },
-      heapRefusalOf: (session, sequence) => desk.refusals.heapRefusalOf(session, sequence),
+      heapRefusalOf: (session, sequence) => scheduler.refusals.heapRefusalOf(session, sequence),
       sessionRefusal: (owner) => application.sessionRefusal(owner),
       commandBytesMax: () => this.#commandBytesMax,
     });
   }
 
   #createInternals(): ReplicaInternals {
-    const queries = new LocalQueries(this, this.#desk, shareOf(this.#clock).queries);
+    const queries = new LocalQueries(this, this.#scheduler, shareOf(this.#clock).queries);
     return {
       stateMachine: this.#options.stateMachine,
       multicalls: {
@@ -158,7 +158,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
         singleCallsPerBurst,
         afterBurst: (run) => realTimers.queueMicrotask(run),
         multicallCapacity: () => this.#multicallCapacity(),
-        callShareOf: (kind) => this.#desk.costs.callMsOf(kind) / batchMsMax,
+        callShareOf: (kind) => this.#scheduler.costs.callMsOf(kind) / batchMsMax,
         propose: (call, options) => this.propose(call as C, options),
       },
       reports: {
@@ -182,7 +182,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   }
 
   #multicallCapacity(): { readonly calls: number; readonly bytes: number } {
-    const { commands } = this.#desk;
+    const { commands } = this.#scheduler;
     const { pending } = commands;
     // Every replica can handle `alwaysFitsBytes`, so a queued multicall stays valid even if the
     // group's size limit is lowered. A multicall cannot be split, so also keep it within the bytes
@@ -208,7 +208,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       this.#proposalApi,
       this.relay.forOwnSessions,
       this.#clock,
-      this.#desk.onRefused,
+      this.#scheduler.onRefused,
     );
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));
@@ -226,14 +226,18 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async #barrier(level: ReadLevel, options: CallOptions): Promise<Slot> {
     checkReadLevel(level);
     checkCallOptions(options);
-    return this.#desk.barrier(level, this.#proposalApi.computeDeadline(options.timeoutMs), options);
+    return this.#scheduler.barrier(
+      level,
+      this.#proposalApi.computeDeadline(options.timeoutMs),
+      options,
+    );
   }
 
   confirm(options: CallOptions = noOptions): Promise<void> | undefined {
     const { stateThrough } = this.#context.application.progress;
-    if (this.#desk.answers.isReleased(stateThrough)) return undefined;
+    if (this.#scheduler.answers.isReleased(stateThrough)) return undefined;
     checkCallOptions(options);
-    return this.#desk.confirm(this.#proposalApi.computeDeadline(options.timeoutMs), options);
+    return this.#scheduler.confirm(this.#proposalApi.computeDeadline(options.timeoutMs), options);
   }
 
   get executedThrough(): Slot {
@@ -260,7 +264,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkInteger('members.length', members.length, 1, membersMax);
     const { engine } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    this.#desk.refusals.throwIfClosed();
+    this.#scheduler.refusals.throwIfClosed();
     const { signal } = options;
     if (signal?.aborted) throw abortedError(signal.reason);
     const outcome = engine.call('createGroup', members, deadlineMs - this.#clock.nowMs());
@@ -301,7 +305,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
     checkMemberIds('without', without);
     const { application, engine } = this.#context;
-    this.#desk.refusals.throwIfClosed();
+    this.#scheduler.refusals.throwIfClosed();
     // The engine sees neither the recorded outcomes nor how far a state on disk has got.
     const isAhead = slot > this.executedThrough && !application.progress.skippedSlots.has(slot);
     if (isAhead) checkNotExecuted([slot], application.progress);
@@ -311,7 +315,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   async readSlot(slot: Slot): Promise<ExecutedSlot<C> | undefined> {
     checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
     const { decode, decodeMany = (bytes: Uint8Array) => [decode(bytes)] } = this.#decoders;
-    this.#desk.refusals.throwIfClosed();
+    this.#scheduler.refusals.throwIfClosed();
     const value = await this.#context.engine.call('readSlot', slot);
     return value && decodeValue(slot, value, decodeMany);
   }
@@ -356,12 +360,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   }
 
   async peerReports(): Promise<readonly PeerReport[]> {
-    this.#desk.refusals.throwIfClosed();
+    this.#scheduler.refusals.throwIfClosed();
     return this.#context.engine.call('peerReports');
   }
 
   async checkHealth(): Promise<GroupHealth> {
-    this.#desk.refusals.throwIfClosed();
+    this.#scheduler.refusals.throwIfClosed();
     return this.#context.engine.call('checkHealth');
   }
 
@@ -390,7 +394,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
-    const { count: commands, bytes } = this.#desk.commands.pending;
+    const { count: commands, bytes } = this.#scheduler.commands.pending;
     const { effects = [], timers = [] } = this.#options.stateMachine.backlogs?.() ?? {};
     const status = engine.status();
     return {
@@ -452,12 +456,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const mayLead = state === 'leader' || (state === 'candidate' && ballot.proposer === this.id);
     if (mayLead && application.failure === undefined) {
       const handover = engine.call('transferBeforeClose');
-      this.#desk.beginClosing();
+      this.#scheduler.beginClosing();
       // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
       await handover.catch(() => {});
     }
     if (engine.status().state !== 'stopped') {
-      this.#desk.beginClosing();
+      this.#scheduler.beginClosing();
       await engine.call('prepareToClose').catch(() => {});
     }
     engine.stop();

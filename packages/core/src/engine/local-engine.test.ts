@@ -341,7 +341,7 @@ test('on low disk space, a leader rejects commands and a follower drops values (
   // The reserve is for slots already in flight. The replica resumes once space is freed.
   const { application, log, protocol, receive, world } = await setUp({ logReserveBytes: 1_000 });
   const propose = (): unknown =>
-    application.desk.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
+    application.scheduler.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
   log.bytesFree = 999;
   await world.run(world.nowMs + 50);
   expect(protocol.diskFullReports).toEqual([true]);
@@ -375,7 +375,7 @@ test.each([
     { kind: 'execute', slot: 1, value: sealBatch(0, ballot, []), membership },
   ];
   if (isCallerWaiting)
-    application.desk.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
+    application.scheduler.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
   // A full log completes no write until a snapshot frees space, which may need this slot.
   log.isHolding = true;
   await receive(phase2a(2));

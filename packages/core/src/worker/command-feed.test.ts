@@ -72,7 +72,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     setLeader: (round: number) =>
       statusWriter.writeLeaderInfo({ ballot: ballot(round), isBlockedByFullLog: false }),
     propose: (bytes: number) =>
-      application.desk.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
+      application.scheduler.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
     /** Drains the ring as the engine would, and describes each record. */
     drain: (): string[] => {
       const records: string[] = [];
@@ -174,7 +174,7 @@ test('completes a fragmented command even if nothing follows it', () => {
 
 test('combines concurrent reads into one and forwards its cancellation', async () => {
   const { application, feed, drain } = createFixture();
-  const reads = [1, 2].map(async () => application.desk.barrier('linearizable', 1e9, {}));
+  const reads = [1, 2].map(async () => application.scheduler.barrier('linearizable', 1e9, {}));
   feed.pump();
   feed.cancelReads([1]);
   feed.pump();

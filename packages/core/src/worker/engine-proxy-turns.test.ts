@@ -135,7 +135,7 @@ test('refuses calls once its status shows a failure whose message has not arrive
   const update = { status, failure: serializeError(error) } as StatusUpdate;
   new SharedStatusWriter(shared.status).tryWriteStatus(update);
   expect(engine.status().state).toBe('stopped');
-  expect(() => application.desk.refusals.throwIfClosed()).toThrow(
+  expect(() => application.scheduler.refusals.throwIfClosed()).toThrow(
     expect.objectContaining({ cause: expect.objectContaining({ code: 'RSL_DIVERGED', slot: 7 }) }),
   );
   engine.onMessage({ kind: 'stopped', error: serializeError(error) });

@@ -8,12 +8,12 @@ import { abortedError } from '../../errors/errors.ts';
 import { LateCalls, type WaitingCall } from '../../proposals/late-calls.ts';
 import { timeoutOf } from '../../proposals/proposal-api.ts';
 import { AbortListeners } from '../../system/abort-listeners.ts';
-import type { FrontDesk } from '../front-desk.ts';
+import type { CallScheduler } from '../call-scheduler.ts';
 import { ownCallers, type WorkLane } from '../work-share.ts';
 import { readConfirmed } from './confirmed-read.ts';
 
-type Desk = Pick<FrontDesk, 'isReadable' | 'onRefused'> & {
-  readonly refusals: Pick<FrontDesk['refusals'], 'checkRead'>;
+type Scheduler = Pick<CallScheduler, 'isReadable' | 'onRefused'> & {
+  readonly refusals: Pick<CallScheduler['refusals'], 'checkRead'>;
 };
 
 type Reader = Pick<Replica, 'barrier' | 'confirm'>;
@@ -28,16 +28,16 @@ interface Waiter extends WaitingCall {
 
 export class LocalQueries {
   readonly #replica: Reader;
-  readonly #desk: Desk;
+  readonly #scheduler: Scheduler;
   readonly #lane: WorkLane;
   readonly #waiters = new Set<Waiter>();
   readonly #aborts = new AbortListeners<Waiter>((waiter, error) => this.#end(waiter).reject(error));
   readonly #lateCalls = new LateCalls();
   #isAwaitingTurn = false;
 
-  constructor(replica: Reader, desk: Desk, lane: WorkLane) {
+  constructor(replica: Reader, scheduler: Scheduler, lane: WorkLane) {
     this.#replica = replica;
-    this.#desk = desk;
+    this.#scheduler = scheduler;
     this.#lane = lane;
   }
 
@@ -114,13 +114,13 @@ export class LocalQueries {
     };
     this.#lateCalls.onAnswer();
     const count = this.#lateCalls.refuse(queue, nowMs);
-    if (count > 0) this.#desk.onRefused(count);
+    if (count > 0) this.#scheduler.onRefused(count);
   }
 
   #answer({ deadlineMs, query, reject, resolve, signal }: Waiter): void {
     try {
-      this.#desk.refusals.checkRead();
-      if (this.#desk.isReadable) return resolve(query());
+      this.#scheduler.refusals.checkRead();
+      if (this.#scheduler.isReadable) return resolve(query());
       // A snapshot has begun to load since the barrier ended.
       resolve(this.run('local', this.#optionsUntil(deadlineMs, signal), query));
     } catch (error) {

@@ -29,7 +29,7 @@ import { AnswerGate, unconfirmedText } from './reads/answer-gate.ts';
 import { ReadBarriers } from './reads/read-barriers.ts';
 import { Refusals } from './refusals.ts';
 
-export interface FrontDeskOptions {
+export interface CallSchedulerOptions {
   readonly self: ReplicaId;
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
@@ -44,8 +44,8 @@ export interface FrontDeskOptions {
   readonly snapshots?: object | undefined;
 }
 
-/** The rest of the replica. The constructor of `FrontDesk` does not use it yet. */
-export interface FrontDeskHost {
+/** The rest of the replica. The constructor of `CallScheduler` does not use it yet. */
+export interface CallSchedulerHost {
   readonly engine: Pick<
     Engine,
     'describeConnections' | 'isBlockedByFullLog' | 'roundTripMs' | 'wake'
@@ -61,17 +61,17 @@ export interface FrontDeskHost {
   };
 }
 
-export class FrontDesk implements ProposalSink {
+export class CallScheduler implements ProposalSink {
   readonly refusals: Refusals;
   readonly costs: CommandCosts;
   readonly commands: ProposalQueue;
   readonly barriers: ReadBarriers;
   readonly answers: AnswerGate;
-  readonly #host: FrontDeskHost;
+  readonly #host: CallSchedulerHost;
   readonly #stateMachine: StateMachine;
   readonly #overload: OverloadMonitor;
 
-  constructor(options: FrontDeskOptions, host: FrontDeskHost, alarms: AlarmList) {
+  constructor(options: CallSchedulerOptions, host: CallSchedulerHost, alarms: AlarmList) {
     const { clock, limits, metrics, runId, self, snapshots, stateMachine } = options;
     this.#host = host;
     this.#stateMachine = stateMachine;
