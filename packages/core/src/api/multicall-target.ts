@@ -51,7 +51,10 @@ export interface MulticallTarget {
   afterBurst(run: () => void): void;
   /** Returns how large a multicall may be now. Either number is 0 if none would be accepted. */
   multicallCapacity(): { readonly calls: number; readonly bytes: number };
-  /** Returns the fraction of a multicall that one call fills; see `CommandCodec.forEachCall`. */
-  callShareOf(kind: number): number;
+  /**
+   * Returns the fraction of a multicall that one call fills, or undefined if no call of that kind
+   * has been timed yet; see `CommandCodec.forEachCall`.
+   */
+  callShareOf(kind: number): number | undefined;
   propose(call: unknown, options?: ProposeOptions): Promise<unknown>;
 }

@@ -18,7 +18,6 @@ import type { ReplicaOptions } from '../api/replica-options.ts';
 import type { PeerReport, ReplicaStatus } from '../api/replica-status.ts';
 import type { SkipProgress, SkipSlotOptions } from '../api/skips.ts';
 import { reportBytesMax } from '../codec/status-codec.ts';
-import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
@@ -158,7 +157,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
         singleCallsPerBurst,
         afterBurst: (run) => realTimers.queueMicrotask(run),
         multicallCapacity: () => this.#multicallCapacity(),
-        callShareOf: (kind) => this.#scheduler.costs.callMsOf(kind) / batchMsMax,
+        callShareOf: (kind) => this.#scheduler.costs.batchShareOf(kind),
         propose: (call, options) => this.propose(call as C, options),
       },
       reports: {

@@ -3,6 +3,7 @@
  * consists of one or more *calls*, and calls of one *kind* are expected to take equally long. The
  * predictions affect only how commands are batched and paced, so they may differ between replicas.
  */
+import { batchMsMax } from '../codec/sub-batch.ts';
 import type { Batch, CommandCodec } from '../ports/state-machine.ts';
 
 export type ForEachCall = NonNullable<CommandCodec<never, unknown>['forEachCall']>;
@@ -18,7 +19,7 @@ interface Cost {
 }
 
 /** A kind starts as if one call had taken this long, so its batches start small and then grow. */
-export const initialCallMs = 5;
+const initialCallMs = 5;
 /** The same for bytes whose calls are unknown, and of which each 256 count as a call. */
 const initialBytesMs = 1;
 /** Each time that commands execute for this long, the weight of earlier calls is halved. */
@@ -51,6 +52,11 @@ export class CommandCosts {
     return (this.#costs[kind] ?? this.#untimed).callMs;
   }
 
+  /** See `MulticallTarget.callShareOf`. */
+  batchShareOf(kind: number): number | undefined {
+    return this.#costs[kind] && this.callMsOf(kind) / batchMsMax;
+  }
+
   /** Sets `estimatedMs` to the expected time of the command in the range [start, end). */
   readonly estimate = (bytes: Uint8Array, start: number, end: number): void => {
     this.estimatedMs = 0;
@@ -73,7 +79,11 @@ export class CommandCosts {
   };
 
   readonly #addToSum = (kind: number, calls: number): void => {
-    this.estimatedMs += calls * this.callMsOf(kind);
+    const cost = this.#costs[kind];
+    this.estimatedMs += calls * (cost ?? this.#untimed).callMs;
+    // Give the first calls of a handler a batch each, or a long link would hold many slow ones.
+    if (cost === undefined && this.#forEachCall !== byFirstByte)
+      this.estimatedMs = Math.max(this.estimatedMs, batchMsMax);
   };
 
   readonly #count = (kind: number, calls: number): void => {

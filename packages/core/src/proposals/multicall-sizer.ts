@@ -4,7 +4,7 @@
  * client times nothing: each frame of results states what the replica's `CommandCosts` expects.
  */
 import { batchMsMax } from '../codec/sub-batch.ts';
-import { type ForEachCall, initialCallMs } from './command-costs.ts';
+import type { ForEachCall } from './command-costs.ts';
 import type { PendingCommands } from './pending-commands.ts';
 
 const multicallResultBytes = 256 * 1024;
@@ -26,8 +26,8 @@ export class MulticallSizer {
   }
 
   /** See `MulticallTarget.callShareOf`. */
-  callShareOf(kind: number): number {
-    return this.#shares[kind] ?? initialCallMs / batchMsMax;
+  callShareOf(kind: number): number | undefined {
+    return this.#shares[kind];
   }
 
   /** Call before resolving the commands [first, first + count), which have had this cost. */

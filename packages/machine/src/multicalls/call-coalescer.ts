@@ -23,6 +23,12 @@ import { bytesMaxOfTokens, ValueListWriter } from '../codec/value-lists.ts';
  */
 const largeBurstFactor = 8;
 
+/**
+ * A replica cannot split a multicall. So a multicall holds at most this fraction of its burst, if
+ * it is not known yet how long the calls take.
+ */
+const untimedFractionMax = 1 / 512;
+
 const commandChannel = tracingChannel('rsl:command');
 
 interface OpenMulticall {
@@ -120,7 +126,8 @@ export class CallCoalescer {
     let kind = this.#kinds.get(name);
     if (kind === undefined) this.#kinds.set(name, (kind = kindOf(name)));
     this.#lastName = name;
-    return (this.#lastShare = this.#target.callShareOf(kind));
+    const untimedCallsMax = Math.max(1, untimedFractionMax * this.#callsInBurst);
+    return (this.#lastShare = this.#target.callShareOf(kind) ?? 1 / untimedCallsMax);
   }
 
   /** Returns a new multicall that holds the call, or undefined if the call should go alone. */

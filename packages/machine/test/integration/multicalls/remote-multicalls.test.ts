@@ -72,6 +72,16 @@ async function start(groupOptions?: GroupOptions, clientOptions?: ClientOptions)
   return { client, commands, group, leader, warmUp, commandsExecuted: () => commandCount };
 }
 
+test.each([
+  { calls: 500, commandsMin: 500, commandsMax: 500 },
+  { calls: 8_000, commandsMin: 1_000, commandsMax: 2_500 },
+])('a burst of $calls calls that were never timed is cut into small pieces', async (expected) => {
+  const { commands, commandsExecuted } = await start();
+  await Promise.all(times(expected.calls, (n) => commands.strict({ n }, { timeoutMs: 60_000 })));
+  expect(commandsExecuted()).toBeGreaterThanOrEqual(expected.commandsMin);
+  expect(commandsExecuted()).toBeLessThanOrEqual(expected.commandsMax);
+});
+
 test('a burst executes in order, in few commands, and in the session', async () => {
   const { client, commands, commandsExecuted, group, warmUp } = await start();
   await warmUp(() => commands.echo(0));
@@ -165,7 +175,8 @@ test('Replica.executed lists the calls that were not refused', async () => {
 test.each([1, 2, 3])(
   'calls execute once while connections and leaders fail (seed %i)',
   async (seed) => {
-    const { commands, group } = await start();
+    const { commands, group, warmUp } = await start();
+    await warmUp(() => commands.strict({ n: 0 }));
     const random = new SeededRandom(seed);
     const calls: Promise<unknown>[] = [];
     const isValid = (n: number): boolean => n % 7 !== 3;
@@ -250,7 +261,8 @@ describe('limits', () => {
   });
 
   test('calls to which schemas give too many items together are sent alone too', async () => {
-    const { commands } = await start();
+    const { commands, warmUp } = await start();
+    await warmUp(() => commands.zeros(1));
     const calls = times(3, () => commands.zeros(32_000).catch((error: unknown) => error));
     expect((await Promise.all(calls))[2]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));
     expect(await Promise.all(times(3, () => commands.zeros(32_000)))).toEqual(
@@ -351,7 +363,8 @@ describe('the replica that validates a command', () => {
   });
 
   test('does not decode it again, unlike the other replicas', async () => {
-    const { commands, group, leader } = await start();
+    const { commands, group, leader, warmUp } = await start();
+    await warmUp(() => Promise.all([commands.echo(''), commands.strict({ n: 0 })]));
     await group.states();
     const spies = group.cluster.ids.map((id) =>
       vi.spyOn(group.machine(id).codec as MachineCodec, 'decodeAny'),
