@@ -126,7 +126,8 @@ export class CallCoalescer {
     let kind = this.#kinds.get(name);
     if (kind === undefined) this.#kinds.set(name, (kind = kindOf(name)));
     this.#lastName = name;
-    const untimedCallsMax = Math.max(1, untimedFractionMax * this.#callsInBurst);
+    // One such call always fits, and leaves some room for calls that have been timed.
+    const untimedCallsMax = Math.max(1.5, untimedFractionMax * this.#callsInBurst);
     return (this.#lastShare = this.#target.callShareOf(kind) ?? 1 / untimedCallsMax);
   }
 
