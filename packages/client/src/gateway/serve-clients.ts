@@ -66,15 +66,6 @@ export interface ClientServer {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-const internalOptions = {
-  /**
-   * The number of pending commands at which the server stops reading from a connection. If more
-   * than 8 connections are busy, they share 8 times this limit equally, but each gets at least
-   * 1/256 of the limit.
-   */
-  connectionCommandsMax: 16_384,
-};
-
 const optionNames: OptionNames<ServeClientsOptions> = {
   listen: true,
   stateMachine: true,
@@ -93,12 +84,12 @@ export async function serveClients<C, R>(
   replica: Replica<C, R>,
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
-  checkOptionNames(options, optionNames, '', internalOptions);
+  checkOptionNames(options, optionNames, '');
   checkNoDuplicateCore({ replica, ...options });
   if (typeof options.listen?.open !== 'function') {
     throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
   }
-  const { clock = systemClock, connectionCommandsMax } = { ...internalOptions, ...options };
+  const { clock = systemClock } = options;
   const users = resolveUsers(options.users);
   const { group } = replica.status();
   const self = replica.id;
@@ -106,17 +97,10 @@ export async function serveClients<C, R>(
   const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);
-  return new Gateway(replica, listener, {
-    ...options,
-    clock,
-    connectionCommandsMax,
-    logger,
-    users,
-  });
+  return new Gateway(replica, listener, { ...options, clock, logger, users });
 }
 
 type GatewayOptions = ServeClientsOptions &
-  typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'administer' | 'stateMachine'>> & {
     readonly clock: Clock;
     readonly users: Users | undefined;
@@ -137,7 +121,7 @@ class Gateway<C, R> implements ClientServer {
     this.#replica = replica;
     this.#listener = listener;
     this.#users = options.users;
-    const { administer, clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
+    const { administer, clock, logger, stateMachine } = options;
     const queries = stateMachine?.query && new Queries(stateMachine, logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
@@ -147,7 +131,7 @@ class Gateway<C, R> implements ClientServer {
       return (this.#hint ??= this.#leaderHint());
     };
     const { group } = replica.status();
-    const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(clock) };
+    const bounds = { budget: budgetOf(clock), share: shareOf(clock) };
     const hub = watchHubOf(replica, stateMachine, { clock, logger });
     const sharedOptions = {
       replica,

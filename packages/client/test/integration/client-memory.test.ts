@@ -95,7 +95,6 @@ test.each<[string, (i: number) => ClientMessage]>([
     hub: watchHubOf(replica, machine, { clock, logger: silentLogger }),
     access: new AccessControl(undefined, silentLogger, clock),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
-    commandsMax: 2 ** 20,
     budget,
     share: shareOf(clock),
     onClosed() {},

@@ -47,7 +47,6 @@ function connect(budget: MemoryBudget) {
     queries: undefined,
     access: new AccessControl(undefined, silentLogger, { nowMs: () => 0 }),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
-    commandsMax: 2 ** 20,
     budget,
     share: new WorkShare({ nowMs: () => 0, defer() {}, everyMs: () => () => {} }),
     onClosed: () => void (state.isClosed = true),

@@ -194,7 +194,7 @@ export class WorkShare {
    * cleaning up. It gets at most two thirds of the time, and requests never queue behind it.
    */
   readonly background: WorkLane;
-  /** The number of connections with pending commands. They update this count themselves. */
+  /** The number of Redis connections with pending commands. They update this count themselves. */
   busyCount = 0;
 
   constructor(clock: ShareClock = systemClock) {

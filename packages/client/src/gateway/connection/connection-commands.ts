@@ -29,7 +29,7 @@ export class ConnectionCommands {
   readonly #client: ServedClient;
   /** The last slot that `#awaitSlot` waited for. Sessions opened up to this slot need no wait. */
   #awaitedSlot = 0;
-  /** When the connection last stopped waiting for the group, as it may during a failover. */
+  /** When that wait ended. It can be long during a failover, and makes no command late. */
   #resumedAtMs = -Infinity;
 
   constructor(client: ServedClient) {
@@ -38,7 +38,7 @@ export class ConnectionCommands {
 
   /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
   *propose(message: ClientCommands, receivedAtMs: number): FrameSteps {
-    const { context, load, principal } = this.#client;
+    const { context, principal } = this.#client;
     const commands = Object.assign(decodeSubBatch(message.subBatch), { pendingPartCount: 0 });
     const { header, sessionId: id } = commands;
     const { count, session } = header;
@@ -58,7 +58,7 @@ export class ConnectionCommands {
       isAuthenticatedWriter &&
       session.slot > this.#awaitedSlot &&
       context.replica.relay.lookUp(id) === 'unknown';
-    if (isSessionUnknown) yield* this.#awaitGroup(this.#awaitSlot(session.slot));
+    if (isSessionUnknown) yield this.#awaitSlot(session.slot);
     const deadlineMs = receivedAtMs + clampTimeout(message.timeoutMs);
     const { clock } = context.share.requests;
     const isResent = message.isResent === true;
@@ -70,9 +70,6 @@ export class ConnectionCommands {
     };
     for (let from = 0; from < count; ) {
       if (from > 0) yield;
-      // To pause reading is not enough: one read can hold tens of thousands of calls.
-      if (load.pendingCount >= context.commandsMax)
-        yield* this.#awaitGroup(load.whenBelowCommandsMax());
       const part = partAt(commands, from, context.replica.relay);
       const nowMs = clock.nowMs();
       const timeoutMs = clampTimeout(Math.ceil(deadlineMs - nowMs));
@@ -82,11 +79,6 @@ export class ConnectionCommands {
           ? this.#proposePart(commands, from, part, { isResent, refuseIfLate, timeoutMs })
           : this.#refuse(session, from, part.to, error);
     }
-  }
-
-  *#awaitGroup(until: Promise<void>): FrameSteps {
-    const { clock } = this.#client.context.share.requests;
-    yield until.then(() => void (this.#resumedAtMs = clock.nowMs()));
   }
 
   /** Refuses the commands [from, to), and returns `to`. */
@@ -99,8 +91,10 @@ export class ConnectionCommands {
   /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
   async #awaitSlot(slot: number): Promise<void> {
     const options = { timeoutMs: internalTimeoutMs, signal: this.#client.signal };
-    await this.#client.context.replica.barrier({ atLeast: slot }, options);
+    const { replica, share } = this.#client.context;
+    await replica.barrier({ atLeast: slot }, options);
     this.#awaitedSlot = slot;
+    this.#resumedAtMs = share.requests.clock.nowMs();
   }
 
   /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
@@ -110,11 +104,10 @@ export class ConnectionCommands {
     { to, weight }: Part,
     { isResent, refuseIfLate, timeoutMs }: PartOptions,
   ): number {
-    const { context, load, principal, replies } = this.#client;
+    const { context, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as Session;
     const { relay } = context.replica;
-    load.addPendingCount(weight * (to - from));
     const onSettled = this.#chargePart(commands, to - from);
     const firstSequence = session.firstSequence + from;
     const range = {
@@ -130,7 +123,7 @@ export class ConnectionCommands {
       onSettled();
       // By the first result, the replica has timed even a kind of command that is new to it.
       replies.addExecutionMs((commandMs ??= relay.load.executionMsOf(part) / (to - from)));
-      this.#client.replies.sendResult(session, firstSequence + i, weight, result, start, end);
+      this.#client.replies.sendResult(session, firstSequence + i, result, start, end);
     };
     const results = {
       result: (i: number, result: Uint8Array) => resultRange(i, result, 0, result.length),
@@ -138,7 +131,6 @@ export class ConnectionCommands {
       error: (i: number, error: unknown) => {
         onSettled();
         if (isRslError(error, 'RSL_OVERLOADED')) overload = error;
-        this.#client.load.addPendingCount(-weight);
         this.#client.replies.sendFailure(session, firstSequence + i, error);
       },
     };

@@ -1,5 +1,5 @@
 /**
- * Charges one connection's buffers and pending calls to the budgets that all clients share, and
+ * Charges one connection's buffers and pending calls to the memory that all clients share, and
  * pauses reading from the connection while it holds more than its part.
  */
 import type { Principal } from '../access/access-control.ts';
@@ -16,7 +16,7 @@ interface ConnectionParts {
   readonly inbox: Inbox;
   readonly outbox: Outbox;
   /** Each returns undefined unless the client is being served. */
-  readonly queries: () => { readonly count: number; resume(): void } | undefined;
+  readonly queries: () => { resume(): void } | undefined;
   readonly watches: () => ConnectionWatches | undefined;
   /** Closes the connection. */
   readonly end: () => void;
@@ -30,13 +30,11 @@ export class ConnectionLoad {
   #state: 'open' | 'closed' | 'cleaned-up' = 'open';
   /** The user who is charged. Undefined until the login. */
   principal: Principal | undefined;
-  /** The pending commands and requests, except queries. A command counts as its `Part.weight`. */
-  pendingCount = 0;
-  /** Their memory, and its part on the heap. The replica keeps it even after a close. */
+  /** The pending requests, except queries. */
+  requestCount = 0;
+  /** The pending calls' memory, and its part on the heap. The replica keeps it after a close. */
   #pendingBytes = 0;
   #pendingHeapBytes = 0;
-  /** Resumes the commands that wait for `pendingCount` to fall below `commandsMax`. */
-  #onBelowCommandsMax: (() => void) | undefined;
   #isReadingPaused = false;
   #hasPaused = false;
   /** Whether the last flush left results in the outbox. */
@@ -84,24 +82,6 @@ export class ConnectionLoad {
     this.update();
   }
 
-  addPendingCount(delta: number): void {
-    if (this.isClosed) return;
-    const { commandsMax, share } = this.#context;
-    const wasBusy = this.pendingCount > 0;
-    const isBusy = this.pendingCount + delta > 0;
-    share.busyCount += Number(isBusy) - Number(wasBusy);
-    this.pendingCount += delta;
-    this.pauseOrResumeReading();
-    if (this.pendingCount >= commandsMax) return;
-    this.#onBelowCommandsMax?.();
-    this.#onBelowCommandsMax = undefined;
-  }
-
-  /** Only one caller may wait at a time. */
-  whenBelowCommandsMax(): Promise<void> {
-    return new Promise((resolve) => (this.#onBelowCommandsMax = resolve));
-  }
-
   addPendingBytes(bytes: number, heapBytes: number): void {
     this.#pendingBytes += bytes;
     this.#pendingHeapBytes += heapBytes;
@@ -111,12 +91,11 @@ export class ConnectionLoad {
 
   pauseOrResumeReading(): void {
     if (this.isClosed) return;
-    const { connection, commandsMax, share } = this.#context;
-    const { inbox, outbox, queries } = this.#parts;
+    const { connection } = this.#context;
+    const { inbox, outbox } = this.#parts;
     const hasPendingWork =
-      this.pendingCount > 0 || connection.queuedBytes + outbox.bytes > slowReaderBytes;
+      this.#pendingBytes > 0 || connection.queuedBytes + outbox.bytes > slowReaderBytes;
     const shouldPause =
-      this.pendingCount + (queries()?.count ?? 0) >= commandsMax * share.fraction ||
       (hasPendingWork && this.account.isOverShare()) ||
       inbox.isHolding ||
       outbox.hasMessages ||
@@ -138,7 +117,6 @@ export class ConnectionLoad {
   /** Drops the buffers. The pending calls stay charged until they end. */
   close(): void {
     this.#state = 'closed';
-    if (this.pendingCount > 0) this.#context.share.busyCount -= 1;
     this.#parts.inbox.close();
     this.#parts.outbox.clear();
     this.account.update();

@@ -49,8 +49,6 @@ interface ReadyRequest extends Pick<ClientRequest, 'bytes' | 'number' | 'timeout
 const waitingBytesMax = 16 * 1024 * 1024;
 
 export class ConnectionQueries {
-  /** The requests that are not answered yet. */
-  count = 0;
   readonly #client: ServedClient;
   readonly #lane: WorkLane;
   #ready: ReadyRequest[] = [];
@@ -76,7 +74,6 @@ export class ConnectionQueries {
       countIfOverloaded(context, error, countQueries(bytes));
       return replies.deny(number, error);
     }
-    this.count += 1;
     let failure: Failure;
     try {
       await context.replica.barrier(body.consistency, { timeoutMs, signal });
@@ -140,7 +137,6 @@ export class ConnectionQueries {
   }
 
   #end({ reservedBytes }: ReadyRequest): void {
-    this.count -= 1;
     this.#client.load.account.release(reservedBytes, requestOverheadBytes);
   }
 
@@ -155,7 +151,7 @@ export class ConnectionQueries {
 
   /** Refuses the first requests, as long as they have waited too long for their turn. */
   refuseLate(): void {
-    const { context, load, replies } = this.#client;
+    const { context, replies } = this.#client;
     const nowMs = this.#lane.clock.nowMs();
     let refusedCount = 0;
     for (let next = this.#next; next !== undefined; next = this.#next) {
@@ -166,9 +162,7 @@ export class ConnectionQueries {
       refusedCount += countQueries(next.bytes);
       replies.deny(next.number, error);
     }
-    if (refusedCount === 0) return;
-    context.replica.relay.load.onRefused(refusedCount);
-    load.pauseOrResumeReading();
+    if (refusedCount > 0) context.replica.relay.load.onRefused(refusedCount);
   }
 
   /** The state is known to be readable only until the next `await` after a barrier. */

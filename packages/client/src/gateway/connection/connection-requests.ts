@@ -49,10 +49,10 @@ export async function answerRequest(
   const { number } = request;
   const chargedBytes = requestOverheadBytes + request.bytes.length;
   load.addPendingBytes(chargedBytes, requestOverheadBytes);
-  load.addPendingCount(1);
+  load.requestCount += 1;
   try {
     // Allow one request at a time regardless, so that the user's sessions stay alive.
-    if (load.pendingCount > 1) checkAbandoned(client, /* count */ 1);
+    if (load.requestCount > 1) checkAbandoned(client, /* count */ 1);
     const bytes = await runRequest(client, request, body);
     replies.send({ kind: 'response', number, slot: 0, bytes });
   } catch (error) {
@@ -61,8 +61,8 @@ export async function answerRequest(
     replies.deny(number, error);
   }
   load.addPendingBytes(-chargedBytes, -requestOverheadBytes);
-  load.account.update();
-  load.addPendingCount(-1);
+  load.requestCount -= 1;
+  load.update();
 }
 
 async function runRequest(
@@ -92,7 +92,7 @@ async function runRequest(
     case 'admin': {
       const isNonMember = hasNonMemberCertificate(principal, context.replica);
       const request = { ...options, operation: body.operation, user, role, isNonMember, signal };
-      const input = { bytes, pendingCount: load.pendingCount };
+      const input = { bytes, pendingCount: load.requestCount };
       return await answerAdminRequest(context.administer, request, input);
     }
     case 'status':

@@ -13,11 +13,7 @@ const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolv
 
 test('refuses the commands and queries that have waited too long for their turn', async () => {
   const shared = createShared();
-  const { calls, handshake, proposed, receive, sent, state } = createFixture(
-    100,
-    undefined,
-    shared,
-  );
+  const { calls, handshake, proposed, receive, sent, state } = createFixture(undefined, shared);
   const runDeferred = async (): Promise<void> => {
     do {
       for (const run of shared.deferred.splice(0)) run();

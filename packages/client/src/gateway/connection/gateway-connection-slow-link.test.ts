@@ -16,7 +16,7 @@ const ping = (number: number): ClientRequest => ({
 });
 
 function setUp(budget = new MemoryBudget(2 ** 32)) {
-  const fixture = createFixture(100, undefined, createShared(budget));
+  const fixture = createFixture(undefined, createShared(budget));
   const { gateway, handshake, sent, state, turn } = fixture;
   handshake();
   sent.length = state.largeFrameCount = 0;

@@ -160,29 +160,34 @@ test('answers each kind of request with a response or an error', async () => {
   });
 });
 
-test('pauses the connection at commandsMax and resumes below it', async () => {
-  const { flow, handshake, proposed, receive, turn } = createFixture(2);
+test('pauses a connection whose pending commands exceed its share of the memory', async () => {
+  const shared = createShared(new MemoryBudget(200_000));
+  const { flow, gateway, handshake, proposed, receive, turn } = createFixture(undefined, shared);
   handshake();
-  receive(commands(1, 'x', 'y'));
+  let count = 0;
+  while (flow.length === 0 && count < 1_000) {
+    receive(commands((count += 1), 'x'));
+    gateway.received();
+  }
   expect(flow).toEqual(['pause']);
-  proposed[0]?.results.result(0, bytes('1'));
+  expect(proposed).toHaveLength(count);
+  for (const { results } of proposed) results.result(0, bytes('1'));
   await turn();
   expect(flow).toEqual(['pause', 'resume']);
 });
 
-test('holds the multicalls that have already arrived while it is at commandsMax', async () => {
-  const { handshake, proposed, receive, turn } = createFixture(500);
+test('pauses a connection whose pending requests exceed its share of the memory', async () => {
+  const shared = createShared(new MemoryBudget(200_000));
+  const { flow, gateway, handshake, receive, turn } = createFixture(undefined, shared);
   handshake();
-  receive(commands(1, '256 calls', '256 calls', '256 calls'));
-  receive(commands(4, '256 calls', 'x'));
-  const sequences = (): number[] => proposed.map(({ range }) => range.firstSequence);
-  expect(sequences()).toEqual([1, 2]);
-  proposed[0]?.results.result(0, bytes('1'));
-  for (let i = 0; i < 4; i += 1) await turn();
-  expect(sequences()).toEqual([1, 2, 3]);
-  for (const i of [1, 2]) proposed[i]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
-  for (let i = 0; i < 4; i += 1) await turn();
-  expect(sequences()).toEqual([1, 2, 3, 4, 5]);
+  const body = { what: 'use', session: '5.2', acknowledged: 0 } as const;
+  for (let number = 1; flow.length === 0 && number < 1_000; number += 1) {
+    receive({ kind: 'request', number, timeoutMs: 5_000, body, bytes: bytes('') });
+    gateway.received();
+  }
+  expect(flow).toEqual(['pause']);
+  await turn();
+  expect(flow).toEqual(['pause', 'resume']);
 });
 
 test('pauses a client that stops reading and loses no error or result', async () => {
@@ -260,7 +265,7 @@ test('shortens or denies an oversized response, whether it is sent at once or qu
 
 // The client chooses its frame limit, and nothing would catch an error in these places.
 test('closes a client whose frame limit is too small for the refusal of its password', async () => {
-  const { flow, receive, state, turn } = createFixture(100, createUsers(''));
+  const { flow, receive, state, turn } = createFixture(createUsers(''));
   state.frameBytesMax = 1;
   receive({ kind: 'hello', version: 1, group: 'tested', auth: { username: '?', password: 'x' } });
   await turn();
@@ -323,7 +328,7 @@ test('delays further queries until the client has read earlier responses', async
 
 test('closes a client whose unread results exceed the budget of all connections', async () => {
   const shared = createShared(new MemoryBudget(80_000));
-  const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
+  const clients = [createFixture(undefined, shared), createFixture(undefined, shared)];
   for (const { handshake, proposed, receive, state, turn } of clients) {
     handshake();
     state.isWritable = false;
@@ -333,19 +338,9 @@ test('closes a client whose unread results exceed the budget of all connections'
     await turn();
   }
   expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);
-  expect(shared.share.busyCount).toBe(1);
   // A closed connection executes no later input.
   clients[0]?.receive(commands(22, 'v'));
   expect(clients[0]?.proposed).toHaveLength(1);
-});
-
-test('pauses sooner when many connections are busy', () => {
-  const shared = createShared();
-  shared.share.busyCount = 399;
-  const { flow, handshake, receive } = createFixture(100, undefined, shared);
-  handshake();
-  receive(commands(1, 'a', 'b'));
-  expect(flow).toEqual(['pause']);
 });
 
 /** Lets all promises settle, but runs nothing that was deferred. */
@@ -363,10 +358,7 @@ test('answers only the first queries of a batch that takes long', async () => {
 
 test('expensive commands and queries take turns, with pauses between them', async () => {
   const shared = createShared();
-  const [writer, reader] = [
-    createFixture(100, undefined, shared),
-    createFixture(100, undefined, shared),
-  ];
+  const [writer, reader] = [createFixture(undefined, shared), createFixture(undefined, shared)];
   for (const { handshake, state } of [writer, reader]) {
     handshake();
     state.callMs = 10;
@@ -395,7 +387,7 @@ test('expensive commands and queries take turns, with pauses between them', asyn
 
 test('a connection that closes before its turn does not hold up the others', async () => {
   const shared = createShared();
-  const fixtures = [1, 2, 3].map(() => createFixture(100, undefined, shared));
+  const fixtures = [1, 2, 3].map(() => createFixture(undefined, shared));
   for (const { handshake, receive, state } of fixtures) {
     handshake();
     state.callMs = 10;
@@ -417,10 +409,7 @@ test('refuses a frame with more commands than a session may have in flight', () 
 
 test('a connection with many waiting queries delays another by one turn at most', async () => {
   const shared = createShared();
-  const [greedy, other] = [
-    createFixture(999, undefined, shared),
-    createFixture(999, undefined, shared),
-  ];
+  const [greedy, other] = [createFixture(undefined, shared), createFixture(undefined, shared)];
   for (const { handshake } of [greedy, other]) handshake();
   greedy.state.callMs = other.state.callMs = 10;
   for (let number = 1; number <= 100; number += 1) greedy.receive(queryRequest(number, 'x'));
@@ -436,10 +425,7 @@ test('a connection with many waiting queries delays another by one turn at most'
 test('without authentication, a long query pauses only its own connection', async () => {
   const clock = new SimulatedClock();
   const shared = { ...createShared(), share: new WorkShare(clock) };
-  const [costly, other] = [
-    createFixture(9, undefined, shared),
-    createFixture(9, undefined, shared),
-  ];
+  const [costly, other] = [createFixture(undefined, shared), createFixture(undefined, shared)];
   for (const { handshake } of [costly, other]) handshake();
   Object.defineProperty(costly.state, 'callMs', { get: () => (clock.block(200), 0) });
   for (const number of [1, 2]) costly.receive(queryRequest(number, 'x'));
@@ -452,7 +438,7 @@ test('without authentication, a long query pauses only its own connection', asyn
 });
 
 test('validates at most 256 commands at once, and lets none overtake a refused part', async () => {
-  const { handshake, proposed, receive, sent, state, turn } = createFixture(9_999);
+  const { handshake, proposed, receive, sent, state, turn } = createFixture();
   handshake();
   receive(commands(1, ...Array<string>(600).fill('')));
   expect(proposed.map(({ commands: part }) => part.length)).toEqual([256, 256, 88]);
@@ -468,7 +454,7 @@ test('validates at most 256 commands at once, and lets none overtake a refused p
 
 test('pending commands stay charged after their connection closes, until they end', async () => {
   const shared = createShared();
-  const { gateway, handshake, proposed, receive, turn } = createFixture(100, undefined, shared);
+  const { gateway, handshake, proposed, receive, turn } = createFixture(undefined, shared);
   handshake();
   receive(commands(1, 'a'.repeat(50_000), 'b'));
   gateway.closed();
@@ -481,7 +467,7 @@ test('pending commands stay charged after their connection closes, until they en
 
 test("one user's queries cannot use up a replica's pending reads", () => {
   const shared = createShared(new MemoryBudget(2 ** 32));
-  const { calls, handshake, receive, sent } = createFixture(99_999, undefined, shared);
+  const { calls, handshake, receive, sent } = createFixture(undefined, shared);
   handshake();
   for (let number = 0; sent.length === 1; number += 1) receive(queryRequest(number, 'x'));
   expect(sent[1]).toMatchObject({ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } });
@@ -490,7 +476,7 @@ test("one user's queries cannot use up a replica's pending reads", () => {
 
 test('a query that can never fit the budget fails with an error that is not retried', () => {
   const shared = createShared(new MemoryBudget(1_000_000));
-  const { handshake, receive, sent } = createFixture(9, undefined, shared);
+  const { handshake, receive, sent } = createFixture(undefined, shared);
   handshake();
   receive(queryRequest(1, 'x'.repeat(500_000)));
   const error = { code: 'RSL_COMMAND_TOO_LARGE', message: expect.stringContaining('= 1000000') };
@@ -498,11 +484,7 @@ test('a query that can never fit the budget fails with an error that is not retr
 });
 
 test('refuses a login for which there is no memory, and names the limit', () => {
-  const { flow, handshake, sent } = createFixture(
-    100,
-    undefined,
-    createShared(new MemoryBudget(1)),
-  );
+  const { flow, handshake, sent } = createFixture(undefined, createShared(new MemoryBudget(1)));
   handshake();
   expect(sent).toMatchObject([{ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } }]);
   expect(flow).toEqual(['close']);
@@ -510,7 +492,7 @@ test('refuses a login for which there is no memory, and names the limit', () => 
 
 test('accepts a command that is larger than the budget, and its close locks out no query', () => {
   const shared = createShared(new MemoryBudget(1_000_000));
-  const [large, other] = [createFixture(9, undefined, shared), createFixture(9, undefined, shared)];
+  const [large, other] = [createFixture(undefined, shared), createFixture(undefined, shared)];
   large.replica.limits.commandBytesMax = 2_000_000;
   for (const { handshake } of [large, other]) handshake();
   large.receive(commands(1, 'a'.repeat(1_500_000)));
@@ -525,7 +507,7 @@ test('logs an invalid frame that had to wait for its turn', async () => {
   const shared = createShared();
   const logRefusal = vi.spyOn(AccessControl.prototype, 'logRefusal');
   onTestFinished(() => logRefusal.mockRestore());
-  const { receive, state, turn } = createFixture(100, undefined, shared);
+  const { receive, state, turn } = createFixture(undefined, shared);
   shared.share.requests.pauseUntil(0);
   receive(commands(1, 'before the hello'));
   for (let i = 0; i < 3; i += 1) await turn();

@@ -27,11 +27,9 @@ export interface GatewayContext {
   readonly administer?: Administer | undefined;
   readonly access: AccessControl;
   readonly leaderHint: () => LeaderHint;
-  /** Reading from the client pauses while this many commands and requests are pending. */
-  readonly commandsMax: number;
   /** Divides memory among the connections. */
   readonly budget: MemoryBudget;
-  /** Divides time, and the capacity for pending commands, among the connections. */
+  /** Divides time among the connections. */
   readonly share: WorkShare;
   readonly onClosed: () => void;
 }

@@ -16,8 +16,6 @@ export class Replies {
   readonly #outbox: Outbox;
   readonly #load: ConnectionLoad;
   #isFlushScheduled = false;
-  /** How many of the pending commands have results that are waiting for the scheduled flush. */
-  #newResultCount = 0;
   #newFailureCount = 0;
   /** Set until the next flush, because many commands often fail with one error. */
   #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
@@ -42,17 +40,14 @@ export class Replies {
     this.#outbox.results.executionMs += ms;
   }
 
-  /** The command stays pending, with its `weight`, until the next flush. */
   sendResult(
     session: SessionKey,
     sequence: number,
-    weight: number,
     bytes: Uint8Array,
     start: number,
     end: number,
   ): void {
     if (this.#load.isClosed) return;
-    this.#newResultCount += weight;
     this.#outbox.largestBytes = Math.max(this.#outbox.largestBytes, end - start);
     if (!this.#outbox.results.add(session, sequence, bytes, start, end))
       this.sendFailure(session, sequence, resultTooLargeError(end - start));
@@ -105,11 +100,9 @@ export class Replies {
   #flush(hasTurn: boolean): void {
     const { share } = this.#context;
     const startMs = share.requests.clock.nowMs();
-    const count = this.#newResultCount;
     this.#isFlushScheduled = false;
-    this.#newResultCount = this.#newFailureCount = 0;
+    this.#newFailureCount = 0;
     this.#lastFailure = undefined;
-    this.#load.addPendingCount(-count);
     if (!this.#outbox.flush(() => share.requests.shouldYield(startMs))) this.#scheduleFlush();
     this.#load.onFlushed();
     if (hasTurn) share.requests.charge(startMs, this.#load.user);
