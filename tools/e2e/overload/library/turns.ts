@@ -12,25 +12,30 @@ const steps = jobMs / jobStepMs;
 const sessionTtlMs = 5_000;
 
 /** Starts a job. Its promise may settle at once, or when the job has ended. */
-type Job = (group: ShopGroup, client: RslClient<typeof shop>) => Promise<unknown>;
+type Start = () => Promise<unknown>;
+/** Prepares a job. Only one source may be at work once it has started. */
+type Job = (group: ShopGroup, client: RslClient<typeof shop>) => Promise<Start>;
 
 const burstOn =
   (state: 'follower' | 'leader'): Job =>
   async (group) => {
     const index = (await group.statuses()).findIndex((status) => status.state === state);
-    return group.nodes[index]?.call('burst', 'step', steps);
+    return async () => group.nodes[index]?.call('burst', 'step', steps);
   };
 
 export const jobs = {
-  client: async (group) => (await group.startClients(1)).call('burst', 'step', steps),
+  async client(group) {
+    const caller = await group.startClients(1);
+    return () => caller.call('burst', 'step', steps);
+  },
   leader: burstOn('leader'),
   follower: burstOn('follower'),
-  timers: (_, client) => client.commands.planTimers(steps),
-  effects: (_, client) => client.commands.planEffects(steps),
+  timers: async (_, client) => () => client.commands.planTimers(steps),
+  effects: async (_, client) => () => client.commands.planEffects(steps),
   async sessions(group) {
     const holders = await group.startClients(steps, sessionTtlMs);
     await holders.call('burst', 'hold', steps);
-    holders.process.kill('SIGKILL');
+    return async () => holders.process.kill('SIGKILL');
   },
 } satisfies Record<string, Job>;
 
@@ -42,8 +47,9 @@ export async function takeTurns(group: ShopGroup, report: Report, job: Job): Pro
   await other.callInTurn(load, 1, 1);
   const countSteps = (): Promise<number> =>
     observer.queries.steps(undefined, { timeoutMs: hangTimeoutMs });
+  const start = await job(group, observer);
   await other.offer(load, 10);
-  const ending = job(group, observer);
+  const ending = start();
   ending.catch(() => {}); // It is awaited below.
   await waitUntil('the job to begin', async () => (await countSteps()) > 0);
   const startMs = performance.now();
