@@ -27,6 +27,7 @@ import {
 import type { Watch } from '@rsl/machine';
 import { Watchers } from '@rsl/machine/internal';
 import { confirmIntervalMs, parseJsonObject } from '../protocol/client-messages.ts';
+import { largeResultBytes } from '../protocol/query-batch.ts';
 import { type ClientOptions, type QueryOptions, validateClientOptions } from './client-options.ts';
 import { decodeQueryResult, encodeQuery, QueryApi } from './query-api.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
@@ -134,7 +135,8 @@ export class RunningClient<C, R> implements Client<C, R> {
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
     this.codec = codec;
-    const onWatchesConfirmed = (ageMs: number): void => this.#watchers.onConfirmed(ageMs);
+    const onWatchesConfirmed = (ageMs: number, smallAgeMs?: number): void =>
+      this.#watchers.onConfirmed(ageMs, smallAgeMs);
     const context = {
       addresses,
       codec,
@@ -154,7 +156,11 @@ export class RunningClient<C, R> implements Client<C, R> {
       subscribe: (query, subscriber) => target.addWatch(query, subscriber),
       encodeQuery: (query) => encodeQuery(codec ?? {}, query),
       decodeResult: (result) => decodeQueryResult(codec ?? {}, result),
-      confirmation: { intervalMs: confirmIntervalMs, timeoutError: () => target.timeoutError() },
+      confirmation: {
+        intervalMs: confirmIntervalMs,
+        largeResultBytes,
+        timeoutError: () => target.timeoutError(),
+      },
       clock,
     });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());

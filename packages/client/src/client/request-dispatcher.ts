@@ -39,8 +39,8 @@ export interface RequestDispatcherOptions<C, R>
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The results that the watches have received were current `ageMs` ago. */
-  readonly onWatchesConfirmed: (ageMs: number) => void;
+  /** See `WatchChanges`. */
+  readonly onWatchesConfirmed: (ageMs: number, smallAgeMs?: number) => void;
 }
 
 export class RequestDispatcher<C, R> {
@@ -290,7 +290,7 @@ export class RequestDispatcher<C, R> {
     if (message.changes.length > 0) this.#scheduleSend();
     if (message.isConfirmed) this.#liveness.confirmations.onResponse();
     if (!this.#watches.hasResultsOfEarlierConnection)
-      this.#options.onWatchesConfirmed(message.ageMs);
+      this.#options.onWatchesConfirmed(message.ageMs, message.smallAgeMs);
   }
 
   #onDenied(message: RequestDenied): void {

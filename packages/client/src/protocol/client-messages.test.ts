@@ -147,6 +147,6 @@ test.each(['', '127.0.0.1:7001'])('names both versions for a welcome of version 
   for (const limit of [1 << 20, 1 << 16, 1 << 26, 1 << 16]) out.fields.u32(limit);
   for (const value of [leader, 'is up', '', 'ab'.repeat(8), '']) out.bytes(Buffer.from(value));
   expect(() => readClientMessage(Buffer.concat(out.end()))).toThrow(
-    'client protocol 0, but this client has 1; upgrade RSL on the members',
+    'client protocol 0, but this client has 2; upgrade RSL on the members',
   );
 });

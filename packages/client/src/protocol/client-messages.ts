@@ -25,7 +25,9 @@ import {
 import type { Credentials } from './credentials.ts';
 import { describeOlderReplica } from './version-mismatch.ts';
 
-export const clientProtocolVersion = 1;
+/** Version 2 has added `WatchChanges.smallAgeMs`. */
+export const clientProtocolVersion = 2;
+export const clientProtocolVersionMin = 1;
 /** The channel number in the frame header. The core reserves it for this protocol. */
 const clientChannel = 4;
 /** A hello has no request number, so the reply to a failed login uses this one. */
@@ -237,6 +239,8 @@ export interface WatchChanges {
   readonly isConfirmed: boolean;
   /** How long ago the results sent so far, including these, were all known to be current. */
   readonly ageMs: number;
+  /** The same for the watches whose last result sent is below `largeResultBytes`, if it is less. */
+  readonly smallAgeMs?: number | undefined;
   readonly changes: readonly WatchChange[];
 }
 
@@ -283,6 +287,9 @@ export const clientMessageKinds = {
 const kindOfCode = new Map<number, ClientMessageKind>(
   Object.entries(clientMessageKinds).map(([kind, code]) => [code, kind as ClientMessageKind]),
 );
+
+/** A flag of the message `changes`. */
+const hasSmallAge = 2;
 
 /** Placeholders for the frame header's Paxos fields, which client messages do not use. */
 const unusedHeaderFields = { group: noGroup, configuration: 0, fingerprint: 0 };
@@ -343,8 +350,9 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       return out.bytes(message.bytes);
     case 'changes':
       fields.u64(message.slot);
-      fields.u8(Number(message.isConfirmed));
+      fields.u8(Number(message.isConfirmed) | (message.smallAgeMs === undefined ? 0 : hasSmallAge));
       fields.u32(message.ageMs);
+      if (message.smallAgeMs !== undefined) fields.u32(message.smallAgeMs);
       return writeChanges(message.changes, out);
     default:
       return unreachable(message);
@@ -450,12 +458,10 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       return { kind, ...mark, removed: readIds(next()), added: readIds(next()), bytes: next() };
     }
     case 'changes': {
-      const header = {
-        slot: fields.slot(),
-        isConfirmed: readBoolean(fields.u8()),
-        ageMs: fields.u32(),
-      };
-      return { kind, ...header, changes: readChanges(fields, values) };
+      const [slot, flags, ageMs] = [fields.slot(), fields.u8(), fields.u32()];
+      const header = { slot, isConfirmed: readBoolean(flags & ~hasSmallAge), ageMs };
+      const small = (flags & hasSmallAge) !== 0 && { smallAgeMs: fields.u32() };
+      return { kind, ...header, ...small, changes: readChanges(fields, values) };
     }
     default:
       return unreachable(kind);

@@ -31,6 +31,8 @@ export interface WatchersOptions {
 interface Confirmation {
   /** How often `onConfirmed` is normally called. */
   readonly intervalMs: number;
+  /** Smaller results may be confirmed ahead of the others. */
+  readonly largeResultBytes?: number;
   /** Returns the error for watchers whose results have gone unconfirmed for too long. */
   readonly timeoutError: () => Error;
 }
@@ -52,6 +54,7 @@ export class Watchers {
   readonly #aborts = new AbortListeners<Watcher>((watcher, error) => watcher.abandon({ error }));
   readonly #runningClock = new RunningClock(tickGapMsMax);
   #confirmedAtMs = -Infinity;
+  #smallConfirmedAtMs = -Infinity;
   #stopTicks: (() => void) | undefined;
   #closed: Ending | undefined;
 
@@ -81,9 +84,11 @@ export class Watchers {
     return watcher;
   }
 
-  /** A quorum has shown that the results so far were current `ageMs` ago. */
-  onConfirmed(ageMs: number): void {
-    this.#confirmedAtMs = Math.max(this.#confirmedAtMs, this.#runningMs() - ageMs);
+  /** A quorum has shown that the results so far were current `ageMs` ago, or less if small. */
+  onConfirmed(ageMs: number, smallAgeMs = ageMs): void {
+    const runningMs = this.#runningMs();
+    this.#confirmedAtMs = Math.max(this.#confirmedAtMs, runningMs - ageMs);
+    this.#smallConfirmedAtMs = Math.max(this.#smallConfirmedAtMs, runningMs - smallAgeMs);
   }
 
   #runningMs(): number {
@@ -117,17 +122,19 @@ export class Watchers {
     if (this.#active.size > 0) return;
     this.#stopTicks?.();
     this.#stopTicks = undefined;
-    this.#confirmedAtMs = -Infinity;
+    this.#confirmedAtMs = this.#smallConfirmedAtMs = -Infinity;
   }
 
-  #expire({ intervalMs, timeoutError }: Confirmation): void {
+  #expire({ intervalMs, largeResultBytes = 0, timeoutError }: Confirmation): void {
     // A watcher's timeout starts after two intervals. A result that keeps changing can be that old,
     // because it counts as current only from the confirmation before its last evaluation.
-    const overdueAtMs = this.#confirmedAtMs + 2 * intervalMs;
+    const graceMs = 2 * intervalMs;
     const runningMs = this.#runningMs();
-    if (runningMs <= overdueAtMs) return;
+    if (runningMs <= this.#confirmedAtMs + graceMs) return;
     let error: Error | undefined;
     for (const [watcher, startedAtMs] of this.#active) {
+      const isSmall = watcher.resultBytes < largeResultBytes;
+      const overdueAtMs = (isSmall ? this.#smallConfirmedAtMs : this.#confirmedAtMs) + graceMs;
       if (runningMs < Math.max(startedAtMs, overdueAtMs) + watcher.timeoutMs) continue;
       watcher.onError((error ??= timeoutError()));
     }
@@ -147,6 +154,8 @@ interface WatcherOptions extends Pick<WatchersOptions, 'decodeResult'> {
 class Watcher implements Watch<unknown>, Subscriber {
   readonly #options: WatcherOptions;
   timeoutMs = defaultTimeoutMs;
+  /** The size of the last result, once there is one. */
+  resultBytes = Infinity;
   start: (() => void) | undefined;
   stop: (() => void) | undefined;
   /** The newest result, if it differs from the one that was yielded last. */
@@ -193,6 +202,7 @@ class Watcher implements Watch<unknown>, Subscriber {
 
   onResult(result: Uint8Array): void {
     if (this.#ending !== undefined) return;
+    this.resultBytes = result.length;
     const isUnchanged = this.#yielded !== undefined && Buffer.compare(result, this.#yielded) === 0;
     this.#newest = isUnchanged ? undefined : result;
     if (!isUnchanged) this.#waiting.shift()?.();

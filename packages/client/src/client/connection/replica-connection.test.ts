@@ -99,7 +99,7 @@ test('sends hello with the group name and is up after the welcome', () => {
   expect(connection.isUp).toBe(false);
   expect(connection.send({ kind: 'hello', version: 1, group: 'x' })).toBe(false);
   welcome();
-  expect(last().received).toEqual([{ kind: 'hello', version: 1, group: 'tested' }]);
+  expect(last().received).toEqual([{ kind: 'hello', version: 2, group: 'tested' }]);
   expect([connection.isUp, connection.address, events]).toEqual([true, last().address, ['up 7']]);
 });
 

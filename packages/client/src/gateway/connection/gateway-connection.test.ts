@@ -58,7 +58,7 @@ test("welcomes a client of the same group and sends the leader's address", () =>
 
 test('welcomes a client that also supports a later protocol version', () => {
   const { flow, sent, receive } = createFixture();
-  receive({ kind: 'hello', version: 2, group: 'tested' });
+  receive({ kind: 'hello', version: 3, group: 'tested' });
   expect(sent).toMatchObject([{ kind: 'welcome' }]);
   expect(flow).toEqual([]);
 });
@@ -517,6 +517,6 @@ test('logs an invalid frame that had to wait for its turn', async () => {
 test('tells a client of an earlier protocol version both versions', () => {
   const { sent, receive } = createFixture();
   receive({ kind: 'hello', version: 0, group: 'tested' });
-  const reason = expect.stringMatching(/protocol 1, but this client has 0; upgrade RSL on the cl/);
+  const reason = expect.stringMatching(/protocol 2, but this client has 0; upgrade RSL on the cl/);
   expect(sent).toEqual([{ kind: 'refused', reason }]);
 });

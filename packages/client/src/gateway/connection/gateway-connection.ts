@@ -5,6 +5,7 @@
 import { type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import {
   clientProtocolVersion,
+  clientProtocolVersionMin,
   type Hello,
   helloRequestNumber,
   type LeaderHint,
@@ -53,6 +54,7 @@ const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
 export class GatewayConnection implements ClientConnectionEvents {
   /** See `Hello.isForAdmin`. */
   isForAdmin = false;
+  #clientVersion = 0;
   readonly #context: GatewayContext;
   readonly #inbox: Inbox;
   readonly #outbox: Outbox;
@@ -110,7 +112,11 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw frameError('admin requests need a connection of their own');
     if (message.kind === 'commands') yield* state.commands.propose(message, receivedAtMs);
     else if (message.kind === 'watch')
-      yield* (state.watches ??= createWatches(state.client, this.end)).onRequest(message);
+      yield* (state.watches ??= createWatches(
+        state.client,
+        this.#clientVersion,
+        this.end,
+      )).onRequest(message);
     else if (message.kind !== 'request')
       throw frameError(`unexpected ${message.kind} message from a client`);
     else if (message.body.what === 'queries')
@@ -150,9 +156,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { group, isForAdmin = false, version } = hello;
     this.#state = { kind: 'logging-in' };
     this.isForAdmin = isForAdmin;
+    this.#clientVersion = version;
     const { access, connection, group: localGroup } = this.#context;
-    // A newer client is accepted: the welcome tells it to use this replica's protocol version.
-    if (group !== localGroup || version < clientProtocolVersion) {
+    // A newer client is accepted, because it also understands the messages of this version.
+    if (group !== localGroup || version < clientProtocolVersionMin) {
       // Do not reveal the group's name to a client that still has to log in.
       const localGroupLabel = access.isRequiredFor(connection)
         ? 'another group'
@@ -257,7 +264,11 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 }
 
-function createWatches(client: ServedClient, close: () => void): ConnectionWatches {
+function createWatches(
+  client: ServedClient,
+  version: number,
+  close: () => void,
+): ConnectionWatches {
   const { context, load } = client;
   const { connection, hub, replica, share } = context;
   return new ConnectionWatches({
@@ -265,6 +276,7 @@ function createWatches(client: ServedClient, close: () => void): ConnectionWatch
     owner: { account: load.account, user: load.user },
     share,
     connection,
+    sendsSmallAge: version >= 2,
     checkRole: (query) => checkQueryRole(client, query),
     executedThrough: () => replica.executedThrough,
     onFlushed: () => {

@@ -22,7 +22,7 @@ const resultOf = (result: Uint8Array) => ({
   senderCount: 0,
 });
 
-function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
+function createFixture(frameBytesMax = Infinity, share?: WorkShare, sendsSmallAge = true) {
   const subscribers = new Map<string, HubSubscriber>();
   const subscribe = (query: Uint8Array, subscriber: HubSubscriber) => {
     const name = text(query);
@@ -30,7 +30,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
     return () => void subscribers.delete(name);
   };
   const events: string[] = [];
-  const state = { currentAtMs: -900, ageMs: 0 };
+  const state = { currentAtMs: -900, ageMs: 0, smallAgeMs: undefined as number | undefined };
   const sentParts: Uint8Array[] = [];
   const send = (parts: readonly Uint8Array[]): boolean => {
     const frame = Buffer.concat(parts);
@@ -40,6 +40,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
     );
     events.push(outcomes.join());
     state.ageMs = (readClientMessage(frame) as WatchChanges).ageMs;
+    state.smallAgeMs = (readClientMessage(frame) as WatchChanges).smallAgeMs;
     sentParts.push(...parts);
     connection.queuedBytes += frame.length;
     return true;
@@ -57,6 +58,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
     owner: { account: new MemoryBudget().open(), user: '' },
     share: share ?? new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }),
     connection,
+    sendsSmallAge,
     checkRole() {},
     executedThrough: () => 1,
     onFlushed() {},
@@ -237,4 +239,24 @@ test('a small result overtakes large ones, and the age still covers those', () =
   acknowledge();
   flush();
   expect([events.at(-1), state.ageMs]).toEqual(['2 ok', 100]);
+});
+
+test.each([true, false])('a small result ages only while it is outdated itself (%s)', (isKnown) => {
+  const fixture = createFixture(Infinity, undefined, isKnown);
+  const { acknowledge, flush, request, state, subscribers } = fixture;
+  const change = (id: number, length: number): void =>
+    subscribers.get(`${id}`)?.onResult(resultOf(new Uint8Array(length)));
+  const sendAt = (currentAtMs: number) => {
+    state.currentAtMs = currentAtMs;
+    flush();
+    acknowledge();
+    return [state.ageMs, state.smallAgeMs];
+  };
+  request([1, 2, 3, 4, 5]);
+  change(5, 10);
+  expect(sendAt(-900)).toEqual([900, undefined]);
+  for (const id of [1, 2, 3, 4]) change(id, 300_000);
+  expect(sendAt(-500)).toEqual([900, isKnown ? 500 : undefined]);
+  change(5, 300_000);
+  expect(sendAt(-300)).toEqual([900, isKnown ? 500 : undefined]);
 });

@@ -28,6 +28,8 @@ export interface ConnectionWatchesOptions {
   readonly owner: WatchOwner;
   readonly share: Pick<WorkShare, 'background' | 'requests'>;
   readonly connection: Pick<ClientConnection, 'queuedBytes' | 'send' | 'uncopiedBytesMin'>;
+  /** False for a client that does not know `WatchChanges.smallAgeMs`. */
+  readonly sendsSmallAge: boolean;
   /** Throws unless the client may run this query. */
   readonly checkRole: (query: Uint8Array) => void;
   readonly executedThrough: () => Slot;
@@ -49,6 +51,8 @@ export class ConnectionWatches {
   readonly #cancels = new SeededMap<number, () => void>();
   /** Oldest first. The result that the client has instead was current at `sentCurrentAtMs`. */
   readonly #unsent = new SeededMap<number, { result: SharedResult; sentCurrentAtMs: number }>();
+  /** The watches that have been sent no result, or whose last one was large. */
+  readonly #withoutSmallResult = new SeededMap<number, true>();
   /** The last value of `WatchHub.currentAtMs`, and the time that the client was last sent. */
   #hubCurrentAtMs = -Infinity;
   #currentAtMs = -Infinity;
@@ -121,6 +125,7 @@ export class ConnectionWatches {
     if (this.#cancels.has(id) || this.#failures.has(id))
       throw frameError(`the watch ${id} already exists`);
     this.#hasNewWatch = true;
+    this.#withoutSmallResult.set(id, true);
     const { checkRole, hub, owner } = this.#options;
     const subscriber = {
       isResent,
@@ -161,6 +166,7 @@ export class ConnectionWatches {
     this.#cancels.get(id)?.();
     this.#cancels.delete(id);
     this.#unsent.delete(id);
+    this.#withoutSmallResult.delete(id);
     if (!this.#failures.delete(id) || this.#failures.size > 0) return;
     this.#lastFailure = undefined;
     this.#errorBytes = 0;
@@ -206,10 +212,25 @@ export class ConnectionWatches {
     return this.#hubCurrentAtMs;
   }
 
+  /** The same for its small results, which large ones that wait for the network must not age. */
+  #smallCurrentAtMsAfter(changes: readonly WatchChange[]): number {
+    if (!this.#options.sendsSmallAge || this.#failures.size > changes.length) return -Infinity;
+    const sentIds = new SeededMap<number, true>();
+    for (const { id } of changes) sentIds.set(id, true);
+    for (const [id, { sentCurrentAtMs }] of this.#unsent)
+      if (!this.#withoutSmallResult.has(id) && !sentIds.has(id)) return sentCurrentAtMs;
+    return this.#hubCurrentAtMs;
+  }
+
   #encode(changes: readonly WatchChange[], currentAtMs: number): readonly Uint8Array[] {
     const { executedThrough, share } = this.#options;
-    const ageMs = Math.min(Math.ceil(share.requests.clock.nowMs() - currentAtMs), ageMsMax);
-    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed, ageMs };
+    const nowMs = share.requests.clock.nowMs();
+    const ageOf = (atMs: number): number => Math.min(Math.ceil(nowMs - atMs), ageMsMax);
+    const isLagging = currentAtMs < this.#hubCurrentAtMs;
+    const smallAtMs = isLagging ? this.#smallCurrentAtMsAfter(changes) : -Infinity;
+    const smallAgeMs = smallAtMs > currentAtMs ? ageOf(smallAtMs) : undefined;
+    const ages = { ageMs: ageOf(currentAtMs), smallAgeMs };
+    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed, ...ages };
     return encodeClientMessage({ kind: 'changes', ...header, changes });
   }
 
@@ -255,11 +276,17 @@ export class ConnectionWatches {
     this.#forgetUncopied();
     for (const { id, isFailure, value } of changes) {
       if (isFailure) this.#remove(id);
-      else this.#unsent.delete(id);
+      else this.#onResultSent(id, value.bytes.length);
       if (isFailure || value.bytes.length < (connection.uncopiedBytesMin ?? Infinity)) continue;
       (value as SharedResult).senderCount += 1;
       this.#uncopied.push(value as SharedResult);
     }
+  }
+
+  #onResultSent(id: number, bytes: number): void {
+    this.#unsent.delete(id);
+    if (bytes < largeResultBytes) this.#withoutSmallResult.delete(id);
+    else this.#withoutSmallResult.set(id, true);
   }
 
   #firstChanges(countMax: number): WatchChange[] {
