@@ -68,8 +68,6 @@ export function sealBatch(
   return sealValue(bytes);
 }
 
-export const batchCommandCountOf = ({ bytes }: Value): number => u32At(bytes, 4);
-
 /** Returns the first command of a value, if that is a batch which starts with a control command. */
 export function leadingControlOf({ bytes }: Value): Uint8Array | undefined {
   const hasKnownFormat = bytes[1] === plainFormat || bytes[1] === quotasFormat;

@@ -1,14 +1,14 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
- * leader. A batch is built from the queued commands when a slot is free, and `BatchPacer` and
- * `WindowSpacer` allow it. A batch consists of *sub-batches*, which are encoded lists of commands.
+ * leader. A batch is built from the queued commands when a slot is free, and
+ * `WindowSpacer` allows it. A batch consists of *sub-batches*, which are encoded lists of commands.
  * Most sub-batches can share a batch, but an *exclusive* sub-batch must be alone in its batch.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
  */
 import { RunningClock } from '@rsl/scheduling';
-import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
+import { sealBatch } from '../codec/batch.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
 import { quotasProtocolVersion } from '../codec/due-quotas.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
@@ -23,7 +23,6 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { type Control, encodeControl } from '../sessions/control.ts';
-import { BatchPacer } from './batch-pacer.ts';
 import { QuotaPlanner } from './execution/quota-planner.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { ClockMonitor } from './members/clock-monitor.ts';
@@ -66,7 +65,6 @@ export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
   readonly #forwardedToUs: ForwardQueue;
-  readonly #pacer = new BatchPacer();
   readonly #quotaPlanner = new QuotaPlanner();
   readonly #spacer: WindowSpacer;
   /** Holds sub-batches until they are copied into a batch. */
@@ -139,21 +137,19 @@ export class Batcher {
     this.#forwardedToUs.setBallot(ballot);
     this.#forwarder.setBallot(ballot);
     const nowMs = clock.nowMs();
-    this.#pacer.onDecided(view.dispatchedThrough, nowMs);
-    if (this.#pacer.shouldWait(nowMs) || view.freeSlots === 0 || !this.#mayNeedBatch(view)) return;
-    const { roundTripMs } = this.#pacer;
+    this.#spacer.onDecided(view.dispatchedThrough, nowMs);
+    if (view.freeSlots === 0 || !this.#mayNeedBatch(view)) return;
+    const roundTripMs = this.#spacer.decisionMs;
     const inFlightMax = this.#options.limits.slotsInFlightMax;
     const inFlight = inFlightMax - view.freeSlots;
     if (!this.#spacer.tryAdmit({ inFlight, inFlightMax, roundTripMs }, nowMs)) return;
     let current = view;
-    for (let count = 1; ; count += 1) {
+    for (;;) {
       const batch = this.#createBatch(current, nowMs);
       if (batch === undefined) return;
       const { isLast, value } = batch;
       current = propose(value, isLast);
-      const size = { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
-      const isOnlyBatch = count === 1 && current.freeSlots > 0;
-      this.#pacer.onProposed(current.proposedThrough, size, isOnlyBatch, nowMs);
+      this.#spacer.onProposed(current.proposedThrough, nowMs);
       if (current.freeSlots === 0 || !this.#mayNeedBatch(current)) return;
     }
   }

@@ -3,6 +3,7 @@
  * trip. If each command were sent at once, a high rate would fill the window early in a long round
  * trip, and later commands would wait for the rest of it. See docs/decisions/0066.
  */
+import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 
 export interface WindowUsage {
@@ -17,6 +18,11 @@ export class WindowSpacer {
   readonly #retry: () => void;
   #sentAtMs = -Infinity;
   #cancelRetry: (() => void) | undefined;
+  /** The slot whose decision is being timed, or 0, and when it was proposed. */
+  #timedSlot: Slot = 0;
+  #proposedAtMs = 0;
+  /** The last measured time from a proposal to its decision. */
+  decisionMs = 0;
 
   constructor(clock: Pick<Clock, 'everyMs'>, retry: () => void) {
     this.#clock = clock;
@@ -40,6 +46,18 @@ export class WindowSpacer {
     this.cancelRetry();
     this.#sentAtMs = nowMs;
     return true;
+  }
+
+  onProposed(slot: Slot, nowMs: number): void {
+    if (this.#timedSlot !== 0) return;
+    this.#timedSlot = slot;
+    this.#proposedAtMs = nowMs;
+  }
+
+  onDecided(through: Slot, nowMs: number): void {
+    if (this.#timedSlot === 0 || through < this.#timedSlot) return;
+    this.decisionMs = nowMs - this.#proposedAtMs;
+    this.#timedSlot = 0;
   }
 
   cancelRetry(): void {
