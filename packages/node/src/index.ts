@@ -39,6 +39,14 @@ export { enableLookupProcess, type TlsOptions } from '@rsl/transport-tcp';
 export type { MemberAddresses } from './addresses.ts';
 export { type AdminConnection, connectAdmin } from './administration/connect-admin.ts';
 export type { NodeOptions, RslNode } from './api.ts';
+export type {
+  History,
+  HistoryCall,
+  HistoryCaller,
+  HistoryEntry,
+  HistoryOptions,
+  StatePath,
+} from './history/api.ts';
 export type { HostOptions, RslHost } from './host/api.ts';
 export { startHost } from './host/start-host.ts';
 export { withReleases } from '@rsl/releases';
