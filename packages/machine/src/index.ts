@@ -30,7 +30,7 @@ export type {
 } from './definition/definition.ts';
 export { defineSlice } from './define-slice.ts';
 export type { Given, Slice, WithSlices } from './definition/inference.ts';
-export type { Invocation } from './codec/machine-codec.ts';
+export type { ExecutedCall, Invocation } from './codec/machine-codec.ts';
 export type {
   TestEffect,
   TestMachine,

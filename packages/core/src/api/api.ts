@@ -7,7 +7,7 @@ import type { Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { CommandCodec } from '../ports/state-machine.ts';
+import type { CommandCodec, ExecutedHook } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict } from './health.ts';
@@ -177,9 +177,12 @@ export interface ExecutedSlot<C = Uint8Array> {
   /**
    * The commands in execution order; a resent command appears only where it was executed. May be
    * empty, for example if the slot only advanced time or is listed in `skip`. If the commands are
-   * raw bytes, you may keep but not modify them.
+   * raw bytes, you may keep but not modify them. With a machine from `defineMachine`, the runs of
+   * timers come first, with `isTimer`, and a call that has failed has the code of its `error`.
    */
   readonly commands: readonly C[];
+  /** The other handlers of such a machine that have run in the slot, if any. */
+  readonly hooks?: readonly ExecutedHook[];
 }
 
 /** Options for `Replica.executed`. */

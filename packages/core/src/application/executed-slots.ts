@@ -10,6 +10,7 @@ import type { Limits } from '../limits.ts';
 import { SlotQueue } from '../paxos/learning/slot-queue.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
+import type { SlotNotes } from '../ports/state-machine.ts';
 
 export interface RetainedSlot {
   readonly slot: Slot;
@@ -23,6 +24,7 @@ export interface RetainedSlot {
    * such as opening a session.
    */
   readonly positions: Uint32Array | undefined;
+  readonly notes?: SlotNotes | undefined;
 }
 
 /** The approximate memory used per slot, excluding its value. */
@@ -34,6 +36,8 @@ export class ExecutedSlots {
   readonly #waiters = new Set<() => void>();
   #wasLastSlotAwaited = false;
   #bytes = 0;
+  /** This process has not executed the slots up to this one. */
+  #skippedThrough: Slot = 0;
   isClosed = false;
   /** The error with which streams fail, if the replica has failed. */
   failure: RslError | undefined;
@@ -75,6 +79,7 @@ export class ExecutedSlots {
    */
   skipThrough(slot: Slot): void {
     this.reset(slot);
+    this.#skippedThrough = slot;
     this.#wake();
   }
 
@@ -100,7 +105,8 @@ export class ExecutedSlots {
    */
   at(slot: Slot): RetainedSlot | undefined {
     if (this.failure !== undefined) throw this.failure;
-    if (slot < this.firstSlot) throw new StreamBehindError(slot, this.firstSlot);
+    if (slot < this.firstSlot)
+      throw new StreamBehindError(slot, this.firstSlot, slot <= this.#skippedThrough);
     return this.#slots.at(slot);
   }
 
@@ -139,5 +145,8 @@ export class ExecutedSlots {
   }
 }
 
-export const retainedBytesOf = ({ value, positions }: RetainedSlot): number =>
-  slotOverheadBytes + (value?.bytes.length ?? 0) + (positions?.byteLength ?? 0);
+export const retainedBytesOf = ({ notes, positions, value }: RetainedSlot): number =>
+  slotOverheadBytes +
+  (value?.bytes.length ?? 0) +
+  (positions?.byteLength ?? 0) +
+  (notes?.bytes ?? 0);

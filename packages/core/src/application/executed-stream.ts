@@ -37,8 +37,9 @@ export async function* streamExecutedSlots<C>(
 
 async function* readSlots<C>(
   slots: ExecutedSlots,
-  { clock, decode, decodeMany = (command) => [decode(command)], from, signal }: StreamOptions<C>,
+  { clock, decode, decodeMany, from, signal }: StreamOptions<C>,
 ): AsyncGenerator<ExecutedSlot<C>, void, void> {
+  const decodeCalls = decodeMany ?? ((command: Uint8Array) => [decode(command)]);
   const reader = new BatchReader();
   let nextSlot = from;
   let bytesSincePause = 0;
@@ -55,7 +56,7 @@ async function* readSlots<C>(
       requires(() => retained.slot === nextSlot, 'stream-1: slots are streamed once, in order');
       bytesSincePause += retainedBytesOf(retained);
       nextSlot += 1;
-      yield decodeSlot(retained, reader, decodeMany);
+      yield decodeSlot(retained, reader, decodeCalls, decodeMany !== undefined);
     }
   }
 }
@@ -81,17 +82,22 @@ export function decodeValue<C>(
  * if the whole batch was executed.
  */
 function decodeSlot<C>(
-  { positions, slot, timeMs, value }: RetainedSlot,
+  { notes, positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,
   decode: (command: Uint8Array) => C[],
+  usesNotes = false,
 ): ExecutedSlot<C> {
-  if (value === undefined) return { slot, timeMs, commands: [] };
-  reader.open(value);
-  const commands: C[] = [];
-  for (let i = 0, count = positions?.length ?? reader.count; i < count; i += 1) {
+  if (value !== undefined) reader.open(value);
+  const length = value === undefined ? 0 : (positions?.length ?? reader.count);
+  const encoded = Array.from({ length }, (_, i) => {
     const position = positions?.[i] ?? i;
+    return reader.bytes.subarray(reader.start(position), reader.end(position));
+  });
+  if (usesNotes && notes !== undefined)
+    return { slot, timeMs, ...notes.describe(encoded) } as ExecutedSlot<C>;
+  const commands: C[] = [];
+  for (const bytes of encoded) {
     try {
-      const bytes = reader.bytes.subarray(reader.start(position), reader.end(position));
       for (const command of decode(bytes)) commands.push(command);
     } catch {
       // Omit an undecodable command. It failed with RSL_COMMAND_UNREADABLE and did not execute.

@@ -58,6 +58,7 @@ export type ExecutingMachine = Pick<
   | 'releases'
   | 'sessionEnded'
   | 'slotSkipped'
+  | 'takeNotes'
   | 'timeReset'
   | 'version'
   | 'wakeAtMs'
@@ -364,7 +365,9 @@ export class StateMachineRunner {
     if (wasApplied) this.#resumeChecksums(slot);
     else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
-    this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
+    // Without executing a slot, a machine cannot say which of its calls have failed.
+    if (wasApplied && this.#machine.takeNotes !== undefined) this.executedSlots.skipThrough(slot);
+    else this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
       () => this.timeMs >= before.timeMs,
       'executed-2: only a reset lowers replicated time (P10)',
@@ -492,7 +495,8 @@ export class StateMachineRunner {
     const { timeMs } = this;
     const plan = this.#plan;
     const value = plan.count === 0 ? undefined : batch;
-    this.executedSlots.add({ slot, timeMs, value, positions: value && plan.positions });
+    const notes = this.#machine.takeNotes?.();
+    this.executedSlots.add({ slot, timeMs, value, positions: value && plan.positions, notes });
   }
 
   /** Opens a batch and applies its ballot and timestamp. Returns false if the batch is void. */

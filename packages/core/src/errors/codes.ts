@@ -398,8 +398,8 @@ const descriptions = {
   RSL_STREAM_BEHIND: {
     class: 'StreamBehindError',
     outcome: 'none',
-    meaning: 'A `Replica.executed` stream fell behind by more than `streamBytesMax`.',
-    action: 'Reread the state and its `executedThrough` slot, then stream from the next slot.',
+    meaning: 'A `Replica.executed` stream needs a slot before a snapshot or `streamBytesMax`.',
+    action: 'Reread the state and stream from its `executedThrough` + 1, or use `readHistory`.',
   },
   RSL_FRAME_INVALID: {
     outcome: 'none',

@@ -333,17 +333,22 @@ export function addSuspects(
   return error;
 }
 
-/** A `Replica.executed` iterator fell more than `streamBytesMax` behind the state machine. */
+/** A `Replica.executed` iterator needs a slot that the replica does not retain. */
 export class StreamBehindError extends RslError {
   override readonly name = 'StreamBehindError';
   /** The slot that the stream would have yielded next. */
   readonly slot: Slot;
   /** The oldest slot that this replica still retains for streams. */
   readonly firstSlot: Slot;
-  constructor(slot: Slot, firstSlot: Slot) {
+  constructor(slot: Slot, firstSlot: Slot, wasSkipped = false) {
     const problem = `the stream is at slot ${slot}, but the oldest retained slot is ${firstSlot}`;
-    const advice = 'read the current state and `executedThrough`, then stream from the next slot';
-    super('RSL_STREAM_BEHIND', `${problem} (streamBytesMax); ${advice}`);
+    const cause = wasSkipped
+      ? 'this replica has continued from a snapshot or a stored state, as after a restart'
+      : 'only the newest slots are kept (streamBytesMax)';
+    const advice =
+      'Read the current state and `executedThrough`, then stream from the next slot. To miss no ' +
+      'slot, read the history from an archive instead (`readHistory`, `rsl backup --follow`)';
+    super('RSL_STREAM_BEHIND', `${problem}, because ${cause}. ${advice}`);
     this.slot = slot;
     this.firstSlot = firstSlot;
   }

@@ -280,6 +280,7 @@ interface SlotStart {
  * `endSlot`. The metrics omit the slots of a log replay.
  */
 export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'save'> {
+  declare readonly takeNotes?: NonNullable<StateMachine['takeNotes']>;
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
@@ -298,6 +299,7 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
     this.#timer = timer;
     this.releases = machine.releases;
     this.#machine = machine;
+    if (machine.takeNotes !== undefined) this.takeNotes = machine.takeNotes.bind(machine);
     this.#clock = clock;
     this.#metrics = metrics;
   }

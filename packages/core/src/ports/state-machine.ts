@@ -381,6 +381,32 @@ export interface StateMachine {
    * `context.timeMs`, before the commands of that slot. Shift stored deadlines here.
    */
   timeReset?(previousTimeMs: number, context: SlotContext): void;
+  /**
+   * Called after each slot. Returns what `Replica.executed` cannot tell from the commands, if there
+   * is anything. It is used only with a codec that has `decodeCommands`.
+   */
+  takeNotes?(): SlotNotes | undefined;
+}
+
+/** A handler of a machine from `defineMachine` that has run without being a command. */
+export interface ExecutedHook {
+  /** A `deploy` is a switch to another release of the code, with its migrations. */
+  readonly name: 'sessionEnded' | 'deploy';
+  /** The session's ID, or the release's ID and the versions of the state before and after. */
+  readonly args: unknown;
+  /** If it has failed, and so changed nothing: the code of its error. */
+  readonly error?: string;
+}
+
+/** What has happened in a slot apart from the commands in the log, such as timers and failures. */
+export interface SlotNotes {
+  /** The memory that the notes keep, which counts towards `streamBytesMax`. */
+  readonly bytes: number;
+  /** Returns the slot as the stream yields it, given the commands that the machine has received. */
+  describe(commands: readonly Uint8Array[]): {
+    readonly commands: readonly unknown[];
+    readonly hooks?: readonly ExecutedHook[];
+  };
 }
 
 /** Lets a codec refuse single calls of a remote client's multicall, while the others execute. */

@@ -47,6 +47,14 @@ import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 export type { Invocation };
 
+/** A call in the stream of executed slots. */
+export interface ExecutedCall extends Invocation {
+  /** True if a timer has made the call. */
+  readonly isTimer?: boolean;
+  /** If the call has failed, and so changed nothing: the code of its error. */
+  readonly error?: string;
+}
+
 export const resultKinds = {
   value: 0,
   applicationError: 1, // The value is { code, message, data }.
@@ -162,14 +170,23 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return readCall(unpackCall(bytes, 0, bytes.length));
   }
 
-  decodeCommands(bytes: Uint8Array): Invocation[] {
+  /** `errors` has the codes of the calls that have failed, by their index in the command. */
+  decodeCommands(bytes: Uint8Array, errors?: ReadonlyMap<number, string>): ExecutedCall[] {
     const decoded = this.decodeAny(bytes, 0, bytes.length);
     if (decoded instanceof Report) return [];
-    if (!Array.isArray(decoded) && decoded.name === refusalName) return [];
-    if (!Array.isArray(decoded)) return [{ name: decoded.name, args: decoded.args }];
-    return decoded.flatMap(({ isUndecodable, label, values }) =>
-      label === refusedLabel || isUndecodable ? [] : values.map((args) => ({ name: label, args })),
-    );
+    let index = 0;
+    const toCall = (name: string, args: unknown): ExecutedCall => {
+      const error = errors?.get(index++);
+      return error === undefined ? { name, args } : { name, args, error };
+    };
+    if (!Array.isArray(decoded))
+      return decoded.name === refusalName ? [] : [toCall(decoded.name, decoded.args)];
+    return decoded.flatMap(({ isUndecodable, label, values }) => {
+      if (label !== refusedLabel && !isUndecodable)
+        return values.map((args) => toCall(label, args));
+      index += isUndecodable ? 1 : values.length;
+      return [];
+    });
   }
 
   decodeAny(bytes: Uint8Array, start: number, end: number): Invocation | CoalescedCalls | Report {

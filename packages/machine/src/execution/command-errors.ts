@@ -11,7 +11,7 @@ import {
   type Slot,
   type SlotContext,
 } from '@rsl/core';
-import { commandUnreadableError, withArgument } from '@rsl/core/protocol';
+import { commandUnreadableError, messageOf, withArgument } from '@rsl/core/protocol';
 import {
   applicationErrorOf,
   type MachineCodec,
@@ -22,9 +22,10 @@ import { errorOfRefusal } from '../codec/refusals.ts';
 import { GuardError, type Mistake } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { StoreFaultError } from '../state/transactions.ts';
-import { UnsupportedValueError } from '../state/view.ts';
+import { copyOf, UnsupportedValueError } from '../state/view.ts';
 import { backlogFullError } from '../work/limits.ts';
 import type { Block } from '../work/work-item.ts';
+import type { CallError } from './call-log.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
@@ -111,6 +112,24 @@ export function pushException(
   const mistake = mistakeOf(exception);
   const fields = { command, slot, ...(mistake && { mistake }) };
   results.push(codec.encodeResult(resultKinds.exception, fields), error);
+}
+
+/** Returns the code of the error with which `pushException` fails a command. */
+export const exceptionCodeOf = (exception: unknown): string =>
+  types.isNativeError(exception) && exception instanceof UnsupportedValueError
+    ? exception.code
+    : 'RSL_COMMAND_EXCEPTION';
+
+/** Call it before the rollback, because an ApplicationError's data may be a part of the state. */
+export function toCallError(code: string, exception: unknown): CallError {
+  const error = { code, message: messageOf(exception) };
+  try {
+    const data = applicationErrorOf(exception)?.data;
+    return data === undefined ? error : { ...error, data: copyOf(data) };
+  } catch (cause) {
+    throwIfLimit(cause);
+    return error; // The caller has not received such data either.
+  }
 }
 
 export const mistakeOf = (exception: unknown): Mistake | undefined =>

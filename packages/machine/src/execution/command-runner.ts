@@ -23,7 +23,9 @@ import { type PendingWork, sessionHook } from '../work/pending-work.ts';
 import type { Origin } from '../work/staged-work.ts';
 import { TimerRunner } from './timer-runner.ts';
 import { FollowUp, Report } from '../work/work-commands.ts';
+import type { CallChooser, CallLog } from './call-log.ts';
 import {
+  exceptionCodeOf,
   mistakeOf,
   pushBacklogFull,
   pushBlocked,
@@ -31,6 +33,7 @@ import {
   pushException,
   pushRefusal,
   pushResultsFull,
+  toCallError,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
 import { enterHandler } from '../guards/determinism.ts';
@@ -47,6 +50,7 @@ export class CommandRunner {
   readonly timers: TimerRunner;
   readonly #active: ActiveRelease;
   readonly #blocklist: Blocklist;
+  readonly #calls: CallLog;
   readonly #codec: MachineCodec;
   readonly #releases: MachineReleases;
   readonly #transactions: TransactionRunner;
@@ -60,18 +64,22 @@ export class CommandRunner {
   #endedSessionCount = 0;
   /** The `callCount` at the start of the current command. */
   #commandOffset = 0;
+  /** The index of the current command in its batch. */
+  #commandIndex = 0;
   /** This is reset for each slot, and keeps the cost of a call low. */
   #lastHandler: Handler | undefined;
 
   constructor(parts: MachineParts, releases: MachineReleases, validated: ValidatedCommands) {
     const active = (this.#active = parts.active);
     this.#blocklist = parts.work.blocklist;
+    this.#calls = parts.calls;
     this.#codec = parts.codec;
     this.#releases = releases;
     this.#transactions = parts.transactions;
     this.#validated = validated;
     this.#work = parts.work;
-    this.timers = new TimerRunner(parts.work, parts.transactions, {
+    this.timers = new TimerRunner(parts, {
+      nextOffset: () => this.callCount,
       command: (state, { args, name }, batch) =>
         checkSynchronous(name, this.#runCommand(active.commands.get(name), state, args, batch)),
       sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
@@ -82,9 +90,19 @@ export class CommandRunner {
     this.callCount = this.refusedCount = this.#endedSessionCount = 0;
     this.#lastHandler = undefined;
     this.#meter.beginSlot(batch.memoryBytesMax);
-    if (this.#active.isChosen) this.timers.runDue(batch);
+    const { chooser } = this.#calls;
+    if (chooser !== undefined) this.#runChosenTimers(chooser, batch);
+    else if (this.#active.isChosen) this.timers.runDue(batch);
     this.#codec.failures.beginSlot();
     for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
+  }
+
+  #runChosenTimers(chooser: CallChooser, batch: Batch): void {
+    for (const { offset, timer } of chooser.dueTimers(batch.timeMs)) {
+      this.callCount = offset;
+      this.timers.run(timer, batch);
+    }
+    this.callCount = chooser.firstOffset;
   }
 
   /** Blocks the calls in the commands of a skipped slot. */
@@ -103,12 +121,14 @@ export class CommandRunner {
   }
 
   endSlot(): void {
+    this.#calls.endSlot();
     this.#meter.endSlot();
     this.#transactions.endSlot();
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
     this.#commandOffset = this.callCount;
+    this.#commandIndex = i;
     let decoded: Invocation | CoalescedCalls | Report;
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
@@ -183,6 +203,7 @@ export class CommandRunner {
   #refuseCall({ args, name }: Invocation, results: BatchResults): void {
     this.callCount += 1;
     const message = `the group's release has no command named ${name.slice(0, 100)}`;
+    if (name !== refusalName) this.#noteError('RSL_VERSION_NOT_ACTIVE');
     pushRefusal(name === refusalName ? args : { message }, this.#codec, results);
   }
 
@@ -199,39 +220,78 @@ export class CommandRunner {
     results: BatchResults,
     origin: Origin = 'call',
   ) {
+    const { observer } = this.#calls;
+    if (observer !== undefined && !this.#tryStartObserved(handler, args, batch, i))
+      return callFailed;
     if (this.#blocklist.blocks.length > 0 && this.#tryRefuseBlocked(handler, args, batch, results))
       return callFailed;
     if (this.#meter.isRefused(handler)) {
       this.callCount += 1;
       this.#pushResultsFull(batch, results);
+      this.#endUnrun('RSL_OVERLOADED', 'the results of the slot were too large');
       return callFailed;
     }
     const state = this.#transactions.begin(origin, batch);
+    let result: unknown;
     try {
-      const result = checkSynchronous(
-        handler.name,
-        this.#runCommand(handler, state, args, batch, i),
-      );
+      result = checkSynchronous(handler.name, this.#runCommand(handler, state, args, batch, i));
       this.#transactions.commit(this.#meter.addResult(handler, result));
-      return result;
     } catch (thrown) {
-      this.#transactions.stopAtLimit(thrown, handler.name);
-      const exception = failureOf(thrown);
-      // Encode an ApplicationError first, because its data may be a part of the state.
-      const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
-      this.#transactions.rollBack(thrown);
-      if (mistakeOf(exception) === 'steps') this.#blockOverrun(batch, i);
-      const { fullBacklog } = this.#transactions.staged;
-      if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
-      else if (exception === slotFull) this.#pushResultsFull(batch, results);
-      else if (refusal === undefined)
-        pushException(exception, handler.name, batch.slot, this.#codec, results, args);
-      else {
-        results.recordError(refusal.code);
-        results.push(refusal.bytes);
-      }
+      this.#failCall(thrown, handler, args, batch, results);
       return callFailed;
     }
+    observer?.onResult(result);
+    return result;
+  }
+
+  #failCall(
+    thrown: unknown,
+    handler: Handler,
+    args: unknown,
+    batch: Batch,
+    results: BatchResults,
+  ): void {
+    const i = this.#commandIndex;
+    this.#transactions.stopAtLimit(thrown, handler.name);
+    const exception = failureOf(thrown);
+    // Encode an ApplicationError first, because its data may be a part of the state.
+    const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
+    const { fullBacklog } = this.#transactions.staged;
+    const isOverload = fullBacklog !== undefined || exception === slotFull;
+    const code = isOverload ? 'RSL_OVERLOADED' : (refusal?.code ?? exceptionCodeOf(exception));
+    const { observer } = this.#calls;
+    const error = observer && toCallError(code, exception);
+    this.#transactions.rollBack(thrown);
+    if (mistakeOf(exception) === 'steps') this.#blockOverrun(batch, i);
+    if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
+    else if (exception === slotFull) this.#pushResultsFull(batch, results);
+    else if (refusal === undefined)
+      pushException(exception, handler.name, batch.slot, this.#codec, results, args);
+    else {
+      results.recordError(refusal.code);
+      results.push(refusal.bytes);
+    }
+    this.#noteError(code);
+    if (error !== undefined) observer?.onError(error);
+  }
+
+  #tryStartObserved({ name }: Handler, args: unknown, batch: Batch, command: number): boolean {
+    const call = { kind: 'call', name, args, offset: this.callCount } as const;
+    this.#calls.start(batch, call, { command, session: batch.session(command) });
+    if (this.#calls.chooser?.mayRun() !== false) return true;
+    this.callCount += 1;
+    return false;
+  }
+
+  /** Ends a call that was refused before its handler ran. */
+  #endUnrun(code: string, message: string): void {
+    this.#noteError(code);
+    this.#calls.observer?.onError({ code, message });
+  }
+
+  /** Notes that the latest call has failed. */
+  #noteError(code: string): void {
+    this.#calls.notes.addError(this.#commandIndex, this.callCount - 1 - this.#commandOffset, code);
   }
 
   /** Blocks the last call of command `i`. Decodes it again, as it may have changed its argument. */
@@ -255,6 +315,7 @@ export class CommandRunner {
     if (block === undefined) return false;
     this.callCount += 1;
     pushBlocked(block, this.#codec, results, this.#work.earlyBlocks !== undefined);
+    this.#endUnrun('RSL_SLOT_SKIPPED', `an operator has skipped slot ${block.slot}`);
     return true;
   }
 

@@ -10,6 +10,7 @@ import {
 } from '@rsl/core';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
+import type { CallLog } from './call-log.ts';
 import { isStoreFault } from './command-errors.ts';
 import { withPatchedGlobals } from '../patches/global-patches.ts';
 import { findLimitError, throwIfLimit, withLimitsOf } from '../guards/runtime-limits.ts';
@@ -36,6 +37,7 @@ import type { PendingWork } from '../work/pending-work.ts';
 /** The components of one instance of a machine. */
 export interface MachineParts {
   readonly active: ActiveRelease;
+  readonly calls: CallLog;
   readonly codec: MachineCodec;
   readonly changes: ReadSets;
   /** Undefined for a state on disk. */
@@ -43,6 +45,8 @@ export interface MachineParts {
   readonly transactions: TransactionRunner;
   readonly work: PendingWork;
 }
+
+type SwitchContext = Parameters<Releases['switchTo']>[1];
 
 /** The version of a state in memory that no release has created yet. */
 export const noState = 0;
@@ -119,9 +123,22 @@ export class MachineReleases implements Releases {
     changes.onReplaced();
   }
 
-  switchTo(id: ReleaseId, slot: Parameters<Releases['switchTo']>[1]): string | undefined {
-    const { active, tracker, transactions, work } = this.#parts;
+  switchTo(id: ReleaseId, slot: SwitchContext): string | undefined {
+    const { active, calls } = this.#parts;
     this.check(id);
+    const from = this.stateVersion;
+    const args = { release: id, from, to: versionOf(active.load(id).definition) };
+    calls.start(slot, { kind: 'migration', name: 'deploy', args, offset: 0 });
+    const failure = this.#trySwitch(id, slot);
+    const code = 'RSL_UPGRADE_FAILED';
+    calls.notes.addHook('deploy', args, failure === undefined ? undefined : code);
+    if (failure === undefined) calls.observer?.onResult(undefined);
+    else calls.observer?.onError({ code, message: failure });
+    return failure;
+  }
+
+  #trySwitch(id: ReleaseId, slot: SwitchContext): string | undefined {
+    const { active, tracker, transactions, work } = this.#parts;
     // A machine that has never had work saves no limits, so set them before a migration adds any.
     work.setMemoryLimit(slot.memoryBytesMax);
     const release = active.load(id);

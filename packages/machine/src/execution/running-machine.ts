@@ -16,6 +16,7 @@ import {
   type SessionId,
   type Slot,
   type SlotContext,
+  type SlotNotes,
   type StateMachine,
   type StateOwner,
   type StoredPosition,
@@ -59,6 +60,7 @@ import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
 import { FollowUp, isFollowUp, isReport } from '../work/work-commands.ts';
 import { WorkItem } from '../work/work-item.ts';
+import { CallLog } from './call-log.ts';
 import { mapStack } from './command-errors.ts';
 import { CommandRunner } from './command-runner.ts';
 import { checkRepeatable, createInitialState, createObject, editState } from './initial-state.ts';
@@ -81,6 +83,7 @@ export class RunningMachine implements StateMachine {
   readonly releases: MachineReleases;
   readonly watchdog: ReleaseCopies['watchdog'];
   readonly changes: ReadSets;
+  readonly calls: CallLog;
   readonly work = new PendingWork();
   /** These three are defined only for a state on disk. */
   declare readonly open?: (owner?: StateOwner) => Promise<StoredPosition>;
@@ -144,7 +147,8 @@ export class RunningMachine implements StateMachine {
     this.#transactions = transactions;
     const tracker = this.#tracker;
     this.#storage = new StateStorage(comparesWholeSaves, { work, tracker, store: this.#store });
-    const parts = { active, changes, codec, tracker, transactions, work };
+    const calls = (this.calls = new CallLog(codec));
+    const parts = { active, calls, changes, codec, tracker, transactions, work };
     this.releases = new MachineReleases(parts, this.#storage);
     this.watchdog = active.copies.watchdog;
     this.#commands = new CommandRunner(parts, this.releases, this.#validator.validated);
@@ -239,6 +243,10 @@ export class RunningMachine implements StateMachine {
     this.#commands.endSlot();
     this.#alarms.update(slot.timeMs);
     if (this.#store !== undefined) this.#storage.commit(slot);
+  }
+
+  takeNotes(): SlotNotes | undefined {
+    return this.calls.takeNotes();
   }
 
   // ---- pending work

@@ -12,8 +12,10 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault, mistakeOf } from './command-errors.ts';
+import type { CallLog } from './call-log.ts';
+import { errorCodeOf, isStoreFault, mistakeOf, toCallError } from './command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
+import type { MachineParts } from './machine-releases.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from './transaction-runner.ts';
 import { timerBatchMax, type Usage } from '../work/limits.ts';
@@ -21,9 +23,14 @@ import { type PendingWork, sessionHook, type TimerSource } from '../work/pending
 import { type Block, payloadOf, type WorkFields, WorkItem } from '../work/work-item.ts';
 
 export interface TimerHandlers {
-  command(state: object, call: Invocation, batch: Batch): void;
+  /** The `context.offset` of the next command. */
+  nextOffset(): number;
+  command(state: object, call: Invocation, batch: Batch): unknown;
   sessionEnded(state: object, session: SessionId, slot: SlotContext): void;
 }
+
+/** The timer of a command, or the session for which `sessionEnded` runs. */
+type Ran = WorkItem | SessionId;
 
 interface SkipOptions {
   readonly wouldRunTimers: boolean;
@@ -38,13 +45,15 @@ const skippedError = (slot: Slot): RslError =>
   );
 
 export class TimerRunner {
+  readonly #calls: CallLog;
   readonly #work: PendingWork;
   readonly #transactions: TransactionRunner;
   readonly #handlers: TimerHandlers;
   /** Counts the current slot's calls of `sessionEnded`, if the slot has quotas. */
   #sessionMeter: DueWorkMeter | undefined;
 
-  constructor(work: PendingWork, transactions: TransactionRunner, handlers: TimerHandlers) {
+  constructor({ calls, transactions, work }: MachineParts, handlers: TimerHandlers) {
+    this.#calls = calls;
     this.#work = work;
     this.#transactions = transactions;
     this.#handlers = handlers;
@@ -66,24 +75,25 @@ export class TimerRunner {
     for (const timer of this.#work.dueTimers(batch.timeMs, limit, source)) {
       if (meter?.tryStart(timer.name) === false)
         return this.#work.postponeTimers(limit.count - count);
-      this.#run(timer, batch);
+      this.run(timer, batch);
       meter?.end();
       count += 1;
       batch.warnIfSlow?.();
     }
   }
 
-  #run(timer: WorkItem, batch: Batch): void {
+  run(timer: WorkItem, batch: Batch): void {
     const transactions = this.#transactions;
     transactions.addToChecksum(mixPrimitive(0, timer.id));
+    const ran = timer.kind === 'timer' ? timer : (payloadOf(timer) as SessionId);
+    if (this.#calls.observer !== undefined) this.#startObserved(ran, batch, timer);
     const block = this.#work.blocklist.findForTimer(timer.name, batch);
     if (block !== undefined) return this.#onBlocked(timer, block, batch);
+    let result: unknown;
     try {
       transactions.run({ timer }, batch, (state) => {
-        const args = payloadOf(timer);
-        if (timer.kind === 'timer')
-          this.#handlers.command(state, { name: timer.name, args }, batch);
-        else this.#handlers.sessionEnded(state, args as SessionId, batch);
+        if (!(ran instanceof WorkItem)) return this.#handlers.sessionEnded(state, ran, batch);
+        result = this.#handlers.command(state, { name: ran.name, args: payloadOf(ran) }, batch);
       });
       this.#work.remove(timer.id);
     } catch (exception) {
@@ -93,29 +103,65 @@ export class TimerRunner {
       if (typeof waitsFor === 'string' && mistakeOf(exception) !== 'steps')
         this.#work.change(timer, { waitsFor });
       else this.#onFailed(timer, exception, batch);
+      return this.#endFailed(ran, exception);
     }
+    this.#note(ran, undefined);
+    this.#calls.observer?.onResult(result);
   }
 
   endSession(session: SessionId, slot: SlotContext): void {
     const run = (state: object): void => this.#handlers.sessionEnded(state, session, slot);
     const block = this.#work.blocklist.findForTimer(sessionHook, slot);
+    const meter = slot.quotas && (this.#sessionMeter ??= slot.quotas.createMeter());
+    const mustWait =
+      block === undefined &&
+      meter !== undefined &&
+      (this.#work.waitingSessionCount > 0 || !meter.tryStart(sessionHook));
+    if (mustWait)
+      return this.#work.put(new WorkItem(this.#work.createSessionItem(session, slot.timeMs)));
+    if (this.#calls.observer !== undefined) this.#startObserved(session, slot);
     if (block !== undefined)
       return this.#onBlocked(this.#work.createSessionItem(session, slot.timeMs), block, slot);
-    const meter = slot.quotas && (this.#sessionMeter ??= slot.quotas.createMeter());
-    if (meter !== undefined && (this.#work.waitingSessionCount > 0 || !meter.tryStart(sessionHook)))
-      return this.#work.put(new WorkItem(this.#work.createSessionItem(session, slot.timeMs)));
     try {
       this.#transactions.run('follow-up', slot, run);
     } catch (exception) {
       this.#transactions.stopAtLimit(exception, sessionHook);
       if (isStoreFault(exception)) throw exception;
       this.#onFailed(this.#work.createSessionItem(session, slot.timeMs), exception, slot);
+      meter?.end();
+      return this.#endFailed(session, exception);
     }
     meter?.end();
+    this.#note(session, undefined);
+    this.#calls.observer?.onResult(undefined);
+  }
+
+  #startObserved(ran: Ran, slot: SlotContext, timer?: WorkItem): void {
+    const offset = this.#handlers.nextOffset();
+    if (ran instanceof WorkItem) {
+      const call = { kind: 'timer', name: ran.name, args: payloadOf(ran), offset } as const;
+      return this.#calls.start(slot, call, { timer });
+    }
+    const call = { kind: 'hook', name: sessionHook, args: ran, offset } as const;
+    this.#calls.start(slot, call, { session: ran, timer });
+  }
+
+  #note(ran: Ran, error: string | undefined): void {
+    if (ran instanceof WorkItem) this.#calls.notes.addTimer(ran, error);
+    else this.#calls.notes.addHook(sessionHook, ran, error);
+  }
+
+  #endFailed(ran: Ran, exception: unknown): void {
+    const code = errorCodeOf(exception);
+    this.#note(ran, code);
+    this.#calls.observer?.onError(toCallError(code, exception));
   }
 
   #onBlocked(item: WorkFields, block: Block, slot: SlotContext): void {
-    this.#setAside(item, skippedError(block.slot), slot, block.isGuilty ? 0 : block.slot);
+    const error = skippedError(block.slot);
+    this.#setAside(item, error, slot, block.isGuilty ? 0 : block.slot);
+    const isTimer = item instanceof WorkItem && item.kind === 'timer';
+    this.#endFailed(isTimer ? item : (payloadOf(item) as SessionId), error);
   }
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
