@@ -6,6 +6,7 @@ export default defineConfig(
     entry: {
       index: 'src/index.ts',
       remote: 'src/remote.ts',
+      'archive/index': 'src/archive/index.ts',
       'inspect/index': 'src/inspect/index.ts',
       'offline/index': 'src/offline/index.ts',
     },

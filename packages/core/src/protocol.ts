@@ -9,6 +9,7 @@ export { type Frame, FrameWriter, readFrame } from './codec/frame.ts';
 export { decodeMembership, encodeMembership } from './codec/membership-codec.ts';
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
 export { imageLayout } from './application/image.ts';
+export { LogClock, type LogTime } from './application/log-clock.ts';
 export type { Capabilities } from './codec/status-codec.ts';
 export { OutcomeCollector } from './codec/recorded-outcomes.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
@@ -71,7 +72,7 @@ export type {
   ClientConnector,
   ClientTransportLimits,
 } from './ports/client-transport.ts';
-export type { DecidedLog } from './ports/decided-log.ts';
+export type { DecidedLog, SlotRecord } from './ports/decided-log.ts';
 export type { ProcessContext, OpenContext } from './ports/factory.ts';
 export { EffectBuffer } from './api/effect-buffer.ts';
 export type {

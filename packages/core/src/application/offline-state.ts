@@ -1,10 +1,13 @@
 /** Replays decided slots outside a replica, for offline tools. */
+import type { GroupSettings } from '../codec/group-settings.ts';
 import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
+import { SingleOutcome } from '../codec/single-outcome.ts';
 import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
+import type { SlotRecord } from '../ports/decided-log.ts';
 import type { ReplicatedState } from '../ports/optional-parts.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { type JournalOptions, OutcomeJournal } from './outcome-journal.ts';
@@ -42,8 +45,18 @@ export interface OfflineOptions extends Omit<JournalOptions, 'isOffline' | 'reco
 export class OfflineState {
   readonly state: ReplicatedState;
   readonly #runner: StateMachineRunner;
+  /** The record of the next slot, if the journal has no others. */
+  readonly #expected: SingleOutcome;
+  readonly #skippedOffline: Slot[];
 
-  private constructor(machine: StateMachine, runner: StateMachineRunner) {
+  private constructor(
+    machine: StateMachine,
+    runner: StateMachineRunner,
+    expected: SingleOutcome,
+    skippedOffline: Slot[],
+  ) {
+    this.#expected = expected;
+    this.#skippedOffline = skippedOffline;
     this.#runner = runner;
     this.state = new LocalReplicatedState(runner, machine);
   }
@@ -55,14 +68,20 @@ export class OfflineState {
   static async open(
     machine: StateMachine,
     group: string,
-    { outcomes = [], skip, skippedOffline, ...journalOptions }: OfflineOptions = {},
+    {
+      outcomes = [],
+      skip,
+      skippedOffline: extraSkips = [],
+      ...journalOptions
+    }: OfflineOptions = {},
   ): Promise<OfflineState> {
     const self = 1; // Any ID will do, because nothing is proposed.
     const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
     const stored = new StoredState(group, await openEmpty(machine));
     const collector = new OutcomeCollector();
     for (const record of outcomes) collector.add(record);
-    const recorded = collector.outcomes;
+    const [expected, skippedOffline] = [new SingleOutcome(), [...extraSkips]];
+    const recorded = outcomes.length === 0 ? expected : collector.outcomes;
     const journal = new OutcomeJournal(machine.releases, {
       ...journalOptions,
       recorded,
@@ -74,7 +93,12 @@ export class OfflineState {
       stored,
       journal,
     });
-    return new OfflineState(machine, runner);
+    return new OfflineState(machine, runner, expected, skippedOffline);
+  }
+
+  /** The group's settings after the last executed slot. */
+  get settings(): GroupSettings {
+    return this.#runner.settings;
   }
 
   /** The number of executed slots whose outcomes have matched their record. */
@@ -84,9 +108,16 @@ export class OfflineState {
 
   /**
    * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED,
-   * RSL_INCOMPATIBLE or RSL_REPLAY_MISMATCH.
+   * RSL_INCOMPATIBLE or RSL_REPLAY_MISMATCH. `record` takes the place of the `outcomes` option,
+   * and of the slots that the replicas skip.
    */
-  execute(slot: Slot, value: Value): void {
+  execute(slot: Slot, value: Value, record?: SlotRecord): void {
+    if (record !== undefined) this.#expected.set(slot, record.outcomes, record.runtime ?? '');
+    if (record?.isSkipped === true) {
+      this.#runner.skippedSlots.add(slot);
+      const position = this.#skippedOffline.indexOf(slot);
+      if (position >= 0) this.#skippedOffline.splice(position, 1);
+    }
     this.#runner.execute(slot, value, /* isNew */ false); // The slot is being replayed.
   }
 }

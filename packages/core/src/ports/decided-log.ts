@@ -4,6 +4,16 @@ import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 
+/** What a group did with an executed slot. */
+export interface SlotRecord {
+  /** The checksum of the slot's results, effects and writes, or 0 if it is unknown. */
+  readonly outcomes: number;
+  /** True if an operator excluded the slot, so that a replay must not execute it. */
+  readonly isSkipped: boolean;
+  /** The JavaScript runtime and the processor that executed the slot, if known. */
+  readonly runtime?: string;
+}
+
 /** A read-only view of a log's decided slots. See `openDecidedLog` in `@rsl/log-file/inspect`. */
 export interface DecidedLog {
   /** A human-readable location, such as a directory path. */
@@ -35,11 +45,12 @@ export interface DecidedLog {
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
    * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT if the log is corrupt, and
-   * with RSL_OVERLOADED if the read would need to buffer more than 256 MiB.
+   * with RSL_OVERLOADED if the read would need to buffer more than 256 MiB. A log that has no
+   * `outcomes` and `skippedSlots`, such as an archive, passes each slot's `record` instead.
    */
   read(
     from: Slot,
     to: Slot,
-    visit: (slot: Slot, value: Value) => void | Promise<void>,
+    visit: (slot: Slot, value: Value, record?: SlotRecord) => void | Promise<void>,
   ): Promise<void>;
 }

@@ -95,7 +95,8 @@ test.each(['a replica', 'an offline tool'])(
   async (host) => {
     const { hooks, machine, runner } = createFixture([2]);
     const offline = await OfflineState.open(machine, 'tested', { skip: new Set([2]) });
-    const executor = host === 'a replica' ? runner : offline;
+    const execute = (slot: number, value: ReturnType<typeof sealBatch>) =>
+      host === 'a replica' ? runner.execute(slot, value, true) : offline.execute(slot, value);
     const header = { origin: 2, runId: 3, firstSequence: 1, isControl: true };
     const controls = (...list: Parameters<typeof encodeControl>[0][]) => [
       encodeSubBatch(header, list.map(encodeControl)),
@@ -105,9 +106,9 @@ test.each(['a replica', 'an offline tool'])(
       { slot: 1, offset: 1 },
     ];
     const opens = controls({ kind: 'open', ttlMs: 1_000 }, { kind: 'open', ttlMs: 60_000 });
-    executor.execute(1, sealBatch(90, ballot(1, 2), opens), true);
+    execute(1, sealBatch(90, ballot(1, 2), opens));
     const ends = controls({ kind: 'close', key: closing }, { kind: 'reset-time' });
-    executor.execute(2, sealBatch(50, ballot(1, 2), ends, /* leaderTimeMs */ 5_000), true);
+    execute(2, sealBatch(50, ballot(1, 2), ends, /* leaderTimeMs */ 5_000));
     expect(hooks).toEqual([
       'endSlot 1',
       'timeReset 2',

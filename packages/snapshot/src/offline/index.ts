@@ -27,5 +27,6 @@ export { findExistingFile } from './find-existing-file.ts';
 export type { OfflineProgress } from './offline-progress.ts';
 export { type BackupContent, readBackup, type ReadBackupOptions } from './read-backup.ts';
 export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';
+export { openReplay, type OpenReplayOptions, Replayer } from './replayer.ts';
 export type { RestoreTarget, RestoredBackup } from './write-initial-state.ts';
 export { type RestoreBackupOptions, restoreBackup } from './restore-backup.ts';

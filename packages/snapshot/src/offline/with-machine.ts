@@ -7,14 +7,19 @@ export async function withMachine<T>(
   machine: StateMachine | undefined,
   use: () => Promise<T>,
 ): Promise<T> {
-  const close = async (): Promise<void> => machine?.close?.();
   const result = await use().catch(async (error: unknown) => {
-    await close().catch(() => {});
+    await closeMachine(machine).catch(() => {});
     throw error;
   });
-  await close().catch((cause: unknown) => {
+  await closeMachine(machine);
+  return result;
+}
+
+export async function closeMachine(machine: StateMachine | undefined): Promise<void> {
+  try {
+    await machine?.close?.();
+  } catch (cause) {
     const message = `the state machine's close() threw: ${messageOf(cause)}`;
     throw new RslError('RSL_INVALID_MACHINE', message, { cause });
-  });
-  return result;
+  }
 }
