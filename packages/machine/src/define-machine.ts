@@ -1,5 +1,11 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
-import type { CommandCodec, Releases, Replica, StateMachine } from '@rsl/core';
+import {
+  type CommandCodec,
+  InvalidOptionError,
+  type Releases,
+  type Replica,
+  type StateMachine,
+} from '@rsl/core';
 import { checkSameCopy } from '@rsl/core/internal';
 import {
   checkInteger,
@@ -56,6 +62,8 @@ export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
 export interface CreateMachineOptions<S = unknown> {
   /** Creates this replica's store. Required if the machine's state is `onDisk`. */
   readonly store?: () => S;
+  /** If true, `runEffects` attempts no effect, and the replica has the alarm `effects-held`. */
+  readonly holdEffects?: boolean | undefined;
   /**
    * A query, an evaluation of a watch or a schema fails with RSL_TIME_LIMIT once it has run for
    * this long. Defaults to 1,500. With a higher value, clients take that much longer to leave a
@@ -190,6 +198,8 @@ export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Ma
     checkOptionNames(options, createOptionNames, '', { comparesWholeSaves: true });
     if (options.queryTimeoutMs !== undefined)
       checkInteger('queryTimeoutMs', options.queryTimeoutMs, 1, 1_000_000_000);
+    if (options.holdEffects !== undefined && typeof options.holdEffects !== 'boolean')
+      throw new InvalidOptionError('holdEffects', 'expected true or false');
     return new RunningMachine(copies ?? withoutCopies(definition), options);
   };
   const { effects = {} } = definition;
@@ -233,4 +243,8 @@ export function collectDefinitions(run: () => void): AnyDefinition[] {
   return definitions;
 }
 
-const createOptionNames: OptionNames<CreateMachineOptions> = { queryTimeoutMs: true, store: true };
+const createOptionNames: OptionNames<CreateMachineOptions> = {
+  holdEffects: true,
+  queryTimeoutMs: true,
+  store: true,
+};

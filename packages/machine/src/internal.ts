@@ -22,6 +22,8 @@ export type { ContainerKind } from './values/value-walker.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
 export { checkEffectHandlers } from './effects/effect-runner.ts';
+export { testMachineFrom } from './testing/test-machine.ts';
+export type { TestBackup } from './testing/slot-executor.ts';
 export { workOf } from './work/pending-work.ts';
 export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
 export { decodeRecord, isSetAside, payloadOf, type WorkItem } from './work/work-item.ts';

@@ -97,6 +97,12 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly effects?: NoInfer<EffectsOf<M>>;
   /**
+   * If true, this node attempts no side effect, and needs no `effects`. Use it for a copy of
+   * production, on every member: one without the option sends the effects whenever it leads. They
+   * stay pending until then, timers still run, and the node has the alarm `effects-held`.
+   */
+  readonly holdEffects?: boolean | undefined;
+  /**
    * Creates this node's store, if the machine has `state: onDisk()`. `isolation` then defaults to
    * `thread`, unless another option rules that out.
    */

@@ -31,7 +31,6 @@ export {
   type Queries,
   type State,
   type Store,
-  testMachine,
   timer,
   type TimerId,
 } from '@rsl/machine';
@@ -52,6 +51,7 @@ export { startHost } from './host/start-host.ts';
 export { withReleases } from '@rsl/releases';
 export { startNode } from './startup/start-node.ts';
 export { createSnapshot, restoreBackup, rewriteSnapshot } from './storage/initial-state.ts';
+export { testMachine, type TestMachineOptions } from './storage/test-machine.ts';
 
 // With `declaration: true`, the compiler names these in the inferred types of an application's
 // exports. Under pnpm, the application cannot import them from the packages that declare them.

@@ -43,7 +43,7 @@ export const agreementMutants: readonly Mutant[] = [
   },
   {
     name: 'V7: runs an effect before its slot is confirmed',
-    file: 'packages/machine/src/effects/held-effects.ts',
+    file: 'packages/machine/src/effects/unconfirmed-effects.ts',
     find: 'const confirmation = this.confirm();',
     replace: 'const confirmation = undefined;',
     killer: holdingScripts,

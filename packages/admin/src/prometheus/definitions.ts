@@ -58,6 +58,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'backlog-full': 0,
   'effects-failing': 0,
   'effects-behind': 0,
+  'effects-held': 0,
   'timers-behind': 0,
 };
 

@@ -55,9 +55,9 @@ const descriptions = {
     outcome: 'not-executed',
     meaning: 'The command recorded a side effect whose backlog was full, and was undone.',
     action:
-      "Retry with backoff. Look in the leader's log for why the effects fail, or raise the " +
-      "effect's `concurrencyMax` or `backlogMax`. In an effect's function, use the `commands` of " +
-      'its context, which a full backlog admits.',
+      'Retry with backoff. See in `rsl status` whether the effects fail or are held, or raise ' +
+      "the effect's `concurrencyMax` or `backlogMax`. In an effect's function, use the " +
+      '`commands` of its context, which a full backlog admits.',
   },
   RSL_TIMER_BACKLOG_FULL: {
     outcome: 'not-executed',

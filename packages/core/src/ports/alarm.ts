@@ -44,6 +44,7 @@ export interface Alarm {
    * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.
    * - `effects-failing`: a pending side effect has failed eight times or more.
    * - `effects-behind`: a side effect is still pending after both a minute and its `timeoutMs`.
+   * - `effects-held`: this replica was started with `holdEffects`, and attempts no side effect.
    * - `timers-behind`: timers run long after they were due.
    */
   readonly kind:
@@ -77,6 +78,7 @@ export interface Alarm {
     | 'backlog-full'
     | 'effects-failing'
     | 'effects-behind'
+    | 'effects-held'
     | 'timers-behind';
   readonly member?: ReplicaId;
   readonly slot?: Slot;

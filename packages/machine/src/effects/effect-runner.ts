@@ -26,7 +26,7 @@ export interface EffectReplica
 
 /** Options for `MachineInstance.runEffects`. */
 export interface RunEffectsOptions {
-  /** One function for each of the machine's `effects`. */
+  /** One function for each of the machine's `effects`. Unused with `holdEffects`. */
   readonly handlers: object;
   readonly logger?: Logger;
   readonly clock?: Clock | undefined;
@@ -48,6 +48,8 @@ interface RunnerMachine {
   readonly commands: object;
   readonly effects: Effects<Record<string, unknown>>;
   readonly release: Pick<ActiveRelease, 'copies' | 'timeLimit'>;
+  /** If true, no effect is attempted. */
+  readonly holdsEffects: boolean;
 }
 
 const tickMs = 50;
@@ -83,6 +85,7 @@ function createKinds({ effects, release }: RunnerMachine, handlers: object): Map
 export class LeaderEffectRunner implements EffectRunner {
   readonly #parts: LeadershipParts;
   readonly #failures: FailureReports;
+  readonly #holdsEffects: boolean;
   /** A new object each time that the replica begins to lead, and undefined while it does not. */
   #election: object | undefined;
   /** Defined once the replica has executed what the earlier leaders have reported. */
@@ -97,12 +100,13 @@ export class LeaderEffectRunner implements EffectRunner {
     machine: RunnerMachine,
     { clock = systemClock, handlers, logger }: RunEffectsOptions,
   ) {
-    checkEffectHandlers(machine.effects, handlers);
-    const { commands, release, work } = machine;
+    const { commands, holdsEffects, release, work } = machine;
+    this.#holdsEffects = holdsEffects;
+    if (!holdsEffects) checkEffectHandlers(machine.effects, handlers);
     const { group, self, state } = replica.status();
     const idOf = effectIdsOf(group);
     const log = new WorkLog(logger ?? resolveLogger(undefined, group, self), clock, idOf);
-    const kinds = createKinds(machine, handlers);
+    const kinds = holdsEffects ? new Map<string, Kind>() : createKinds(machine, handlers);
     const reporter = new Reporter(replica, clock, this.#deferUpdate);
     const attempts = new Attempts({
       kinds,
@@ -146,6 +150,7 @@ export class LeaderEffectRunner implements EffectRunner {
     await reporter.flush();
     if (kinds.size > 0) await awaitBarrier(replica, clock, () => this.#election === election);
     if (this.#election !== election || replica.ended.aborted) return;
+    if (this.#holdsEffects) return this.#deferUpdate();
     this.#leadership = new Leadership(this.#parts);
     await this.#leadership.inherit();
   }
@@ -222,7 +227,8 @@ export class LeaderEffectRunner implements EffectRunner {
       leadership.enqueueConfirmed();
       this.#failures.reportMessages();
       leadership.startDueJobs(nowMs);
-    }
+    } else if (this.#holdsEffects && this.#election !== undefined && this.#draining === undefined)
+      this.#failures.reportMessages();
     if (leadership?.hasQueued === true || this.#isBusy)
       this.#stopTicks ??= clock.everyMs(tickMs, this.#update);
     else {

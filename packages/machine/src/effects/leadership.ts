@@ -14,11 +14,11 @@ import { updateKinds, updatesPerReportMax } from '../work/work-commands.ts';
 import { isSetAside, toErrorText, type WorkItem } from '../work/work-item.ts';
 import type { Attempts, Kind } from './attempts.ts';
 import { EffectLease, leaseWaitMs } from './effect-lease.ts';
-import { HeldEffects } from './held-effects.ts';
 import { createJob, type Inheritance, isJobStale, type Job } from './job.ts';
 import { JobQueue } from './job-queue.ts';
 import { awaitBarrier, pause, type Reporter } from './reporter.ts';
 import { Trials } from './trials.ts';
+import { UnconfirmedEffects } from './unconfirmed-effects.ts';
 import type { WorkLog } from './work-log.ts';
 
 /** What all leaderships of a replica share. */
@@ -65,7 +65,7 @@ export class Leadership {
   readonly #trials = new Trials();
   readonly #inheritance: Inheritance;
   readonly #lease: EffectLease;
-  readonly #held: HeldEffects;
+  readonly #held: UnconfirmedEffects;
   /** `queuing` until all inherited effects are in the queues, and `trial` while suspects run. */
   #phase: 'queuing' | 'open' | 'trial' = 'queuing';
   #hasEnded = false;
@@ -80,7 +80,7 @@ export class Leadership {
     const barrier = (): Promise<void> => awaitBarrier(replica, clock, isNeeded);
     const recover = (): Promise<void> => pause(clock, replica.ended).then(barrier);
     this.#lease = new EffectLease(clock, barrier, update);
-    this.#held = new HeldEffects({ replica, isNeeded, recover, onConfirmed: deferUpdate });
+    this.#held = new UnconfirmedEffects({ replica, isNeeded, recover, onConfirmed: deferUpdate });
   }
 
   get hasQueued(): boolean {

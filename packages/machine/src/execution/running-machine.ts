@@ -56,6 +56,7 @@ import {
   type SetAside,
   unblock,
 } from './failed-work.ts';
+import { HoldAlarms } from '../work/hold-alarms.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
 import { FollowUp, isFollowUp, isReport } from '../work/work-commands.ts';
@@ -93,7 +94,7 @@ export class RunningMachine implements StateMachine {
   readonly #validator: RemoteValidator;
   readonly #commands: CommandRunner;
   readonly #queries: QueryRunner;
-  readonly #alarms: WorkAlarms;
+  readonly #alarms: HoldAlarms | WorkAlarms;
   readonly #storage: StateStorage;
   readonly #state: Transactions;
   readonly #transactions: TransactionRunner;
@@ -112,6 +113,7 @@ export class RunningMachine implements StateMachine {
     copies: ReleaseCopies,
     options: {
       comparesWholeSaves?: boolean;
+      holdEffects?: boolean | undefined;
       queryTimeoutMs?: number | undefined;
       store?: () => unknown;
     },
@@ -127,7 +129,8 @@ export class RunningMachine implements StateMachine {
     this.#validator = codec.validator as RemoteValidator;
     const changes = (this.changes = new ReadSets({ isTracked: typeof state === 'function' }));
     work.setDefinition(active.definition);
-    this.#alarms = new WorkAlarms(work);
+    const hasEffects = Object.keys(active.definition.effects ?? {}).length > 0;
+    this.#alarms = options.holdEffects && hasEffects ? new HoldAlarms(work) : new WorkAlarms(work);
     if (typeof state === 'function') {
       if (store !== undefined) throw new InvalidOptionError('store', 'needs `state: onDisk()`');
       const initial = createInitialState(state, active.code);
@@ -305,7 +308,9 @@ export class RunningMachine implements StateMachine {
     });
     const { effects = {} } = this.#active.own.definition;
     const release = this.#active;
-    return new LeaderEffectRunner(replica, { work, commands, effects, release }, options);
+    const holdsEffects = this.#alarms instanceof HoldAlarms;
+    const machine = { work, commands, effects, release, holdsEffects };
+    return new LeaderEffectRunner(replica, machine, options);
   }
 
   setAside(replica: FailedWorkReplica): SetAside {

@@ -4,6 +4,7 @@
  */
 import {
   InvalidOptionError,
+  isRslError,
   RslError,
   type SessionId,
   type Slot,
@@ -17,12 +18,26 @@ import { findLimitError } from '../guards/runtime-limits.ts';
 import type { WorkItem } from '../work/work-item.ts';
 import type { TestMachineOptions } from './api.ts';
 
+/** A verified backup, from which a test starts. */
+export interface TestBackup {
+  /** The path that the user has passed. */
+  readonly location: string;
+  /** The name of the group, from which the IDs of effects derive. */
+  readonly group: string;
+  readonly slot: Slot;
+  readonly timeMs: number;
+  readonly memoryBytesMax: number;
+  readState(): AsyncIterable<Uint8Array>;
+}
+
 export interface SlotContent {
   readonly command?: Uint8Array;
   /** The session that sent `command`. */
   readonly session?: SessionId | undefined;
   readonly endedSession?: SessionId;
   readonly isFirst?: boolean;
+  /** If true, the slot runs no timer, even if one is due. */
+  readonly isOnlySwitch?: boolean;
   /** Set if the slot resets the time. */
   readonly previousTimeMs?: number;
 }
@@ -46,6 +61,7 @@ export class SlotExecutor {
   /** The last executed slot. */
   slot: Slot = 0;
   timeMs: number;
+  memoryBytesMax = defaultMemoryBytesMax;
 
   constructor(
     definition: Machine,
@@ -82,6 +98,22 @@ export class SlotExecutor {
     this.#guard({ isFirst: true });
   }
 
+  /** Loads `backup`, and switches to the machine's release, as a restored group does. */
+  async startFrom(backup: TestBackup): Promise<void> {
+    // The load would overwrite what may be the only copy of that state.
+    if (this.slot > 0) throw storeHasDataError(this.slot);
+    await this.machine.load(backup.readState()).catch((cause: unknown) => {
+      throw isRslError(cause, 'RSL_INCOMPATIBLE') ? cause : loadError(backup, cause);
+    });
+    this.slot = backup.slot;
+    this.timeMs = backup.timeMs;
+    // A snapshot that no group has saved has no limit yet.
+    if (backup.memoryBytesMax < Number.MAX_SAFE_INTEGER)
+      this.memoryBytesMax = backup.memoryBytesMax;
+    this.machine.releases.activate(undefined); // Unknown code has written the state.
+    this.#guard({ isFirst: true, isOnlySwitch: true });
+  }
+
   execute(content: SlotContent): SlotResult {
     if (content.previousTimeMs === undefined) this.advanceTo(this.timeMs);
     return this.#guard(content);
@@ -115,11 +147,11 @@ export class SlotExecutor {
     return result;
   }
 
-  #execute({ command, endedSession, isFirst, previousTimeMs, session }: SlotContent): SlotResult {
-    const { machine, timeMs } = this;
+  #execute(content: SlotContent): SlotResult {
+    const { command, endedSession, isFirst, isOnlySwitch, previousTimeMs, session } = content;
+    const { machine, memoryBytesMax, timeMs } = this;
     const slot = (this.slot += 1);
     const position = { slot, version: machine.version, history: `test/${slot}` };
-    const memoryBytesMax = defaultMemoryBytesMax;
     const context = { ...position, timeMs, memoryBytesMax, live: true, requestSnapshot() {} };
     const bytes = command ?? emptyBytes;
     const commands = { bytes, start: () => 0, end: () => bytes.length, session: () => session };
@@ -127,21 +159,37 @@ export class SlotExecutor {
     if (previousTimeMs !== undefined) machine.timeReset(previousTimeMs, context);
     const failure = isFirst && machine.releases.switchTo(machine.releases.own, context);
     if (failure) throw new RslError('RSL_UPGRADE_FAILED', failure);
-    machine.execute(
-      { ...context, ...commands, count: command === undefined ? 0 : 1 },
-      {
-        isWanted: () => true,
-        push: (pushed, error) => {
-          result = { bytes: new Uint8Array(pushed), error };
+    if (!isOnlySwitch)
+      machine.execute(
+        { ...context, ...commands, count: command === undefined ? 0 : 1 },
+        {
+          isWanted: () => true,
+          push: (pushed, error) => {
+            result = { bytes: new Uint8Array(pushed), error };
+          },
+          recordError() {},
         },
-        recordError() {},
-      },
-    );
+      );
     if (endedSession !== undefined) machine.sessionEnded(endedSession, context);
     machine.endSlot(context);
     return result;
   }
 }
+
+const storeHasDataError = (slot: Slot): RslError =>
+  new RslError(
+    'RSL_WRONG_STATE',
+    `the store has a state of slot ${slot}, which the backup would replace; pass a store that ` +
+      'starts empty, such as one in a new temporary directory',
+  );
+
+const loadError = ({ location }: TestBackup, cause: unknown): RslError =>
+  new RslError(
+    'RSL_LOAD_FAILED',
+    `this machine cannot load ${location}: ${messageOf(cause)}. Pass a backup of a group that ` +
+      'runs this machine, or an earlier release of it',
+    { cause },
+  );
 
 const setAsideError = ({ kind, name }: WorkItem, cause: unknown): RslError =>
   new RslError(

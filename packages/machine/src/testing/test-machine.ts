@@ -31,7 +31,7 @@ import {
 import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from '../work/work-item.ts';
 import type { TestMachine, TestMachineOptions, TestTimer } from './api.ts';
 import { withModuleChecks } from './module-checks.ts';
-import { SlotExecutor } from './slot-executor.ts';
+import { SlotExecutor, type TestBackup } from './slot-executor.ts';
 
 type Calls = Record<string, (args: unknown, options?: QueryCallOptions) => Promise<unknown>>;
 
@@ -43,7 +43,6 @@ const optionNames: OptionNames<TestMachineOptions> = {
 const defaultTimeMs = Date.UTC(2030, 0, 1);
 /** The latest time that a `Date` can hold. */
 const timeMsMax = 8.64e15;
-const idOf = effectIdsOf('test');
 
 /**
  * Starts a machine for a unit test. It runs the code that a node runs, including the schemas, the
@@ -62,15 +61,28 @@ export async function testMachine(
   machine: Machine,
   options: TestMachineOptions = {},
 ): Promise<unknown> {
+  return testMachineFrom(machine, options, /* backup */ undefined);
+}
+
+/** Like `testMachine`, but starts from `backup` if there is one. @rsl/node reads the file. */
+export async function testMachineFrom(
+  machine: Machine,
+  options: TestMachineOptions,
+  backup: TestBackup | undefined,
+): Promise<unknown> {
   checkArguments(machine, options);
-  const tested = new TestedMachine(withModuleChecks(machine), options);
-  await tested.start();
+  if (backup !== undefined && options.timeMs !== undefined)
+    throw new InvalidOptionError('timeMs', 'comes from the backup; remove it, and use advanceTime');
+  const tested = new TestedMachine(withModuleChecks(machine), options, backup?.group ?? 'test');
+  await tested.start(backup);
   return tested;
 }
 
 function checkArguments(machine: Machine, options: TestMachineOptions): void {
   if (typeof machine?.create !== 'function')
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
+  if (Reflect.get(Object(options), 'backup') !== undefined)
+    throw new InvalidOptionError('backup', 'needs the testMachine of @rsl/node; import that one');
   checkOptionNames(options, optionNames);
   if (options.timeMs !== undefined) checkInteger('timeMs', options.timeMs, 0, timeMsMax);
   if (options.edit !== undefined && typeof options.edit !== 'function')
@@ -84,6 +96,7 @@ class TestedMachine {
   readonly setAside: SetAside;
   readonly #definition: Machine;
   readonly #options: TestMachineOptions;
+  readonly #idOf: (effect: WorkItem) => string;
   readonly #openSessions = new Set<SessionId>();
   readonly #closed = new AbortController();
   /** The encoded query of each watch that has started. */
@@ -104,7 +117,8 @@ class TestedMachine {
   /** Set if a restart has failed after it closed the previous instance. */
   #restartFailure: { readonly error: unknown } | undefined;
 
-  constructor(definition: Machine, options: TestMachineOptions) {
+  constructor(definition: Machine, options: TestMachineOptions, group: string) {
+    this.#idOf = effectIdsOf(group);
     this.#definition = definition;
     this.#options = options;
     this.#executor = this.#createExecutor(options.timeMs ?? defaultTimeMs);
@@ -126,12 +140,13 @@ class TestedMachine {
     return new SlotExecutor(this.#definition, this.#options, timeMs, () => this.#updateWatches());
   }
 
-  async start(): Promise<void> {
+  async start(backup: TestBackup | undefined): Promise<void> {
     const { edit } = this.#options;
     const executor = this.#executor;
     try {
       executor.slot = (await executor.machine.open?.())?.slot ?? 0;
-      executor.start();
+      if (backup === undefined) executor.start();
+      else await executor.startFrom(backup);
       if (edit === undefined) return;
       await executor.machine.editOffline(edit);
       // Continue from a snapshot, as a group that starts from an edited state does.
@@ -257,7 +272,7 @@ class TestedMachine {
     return this.#pending('effect').map((effect) => ({
       name: effect.name,
       payload: payloadOf(effect),
-      id: idOf(effect),
+      id: this.#idOf(effect),
     }));
   }
 
@@ -271,7 +286,7 @@ class TestedMachine {
       if (!this.#executor.machine.work.items.has(id)) continue;
       const attempt = status.started + 1;
       const { signal } = this.#closed;
-      const context = { id: idOf(effect), attempt, recordedAtMs, signal, commands };
+      const context = { id: this.#idOf(effect), attempt, recordedAtMs, signal, commands };
       let outcome: number = updateKinds.succeeded;
       try {
         await handlers[name]?.(payloadOf(effect), context);
@@ -287,7 +302,7 @@ class TestedMachine {
   async completeEffects(effects?: readonly { readonly id: string }[]): Promise<void> {
     if (effects !== undefined && !Array.isArray(effects))
       throw new InvalidOptionError('effects', 'expected an array of items from `effects`');
-    const ids = new Map(this.#pending('effect').map((effect) => [idOf(effect), effect.id]));
+    const ids = new Map(this.#pending('effect').map((effect) => [this.#idOf(effect), effect.id]));
     const chosen = effects?.map((effect, i) => {
       const id = ids.get(effect?.id);
       if (id !== undefined) return id;
@@ -313,13 +328,14 @@ class TestedMachine {
     }
   }
 
-  async #restart({ machine: previous, slot, timeMs }: SlotExecutor): Promise<void> {
+  async #restart({ machine: previous, memoryBytesMax, slot, timeMs }: SlotExecutor): Promise<void> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of previous.save(previous.version)) chunks.push(chunk);
     try {
       await previous.close?.();
       this.#executor = this.#createExecutor(timeMs);
       this.#executor.slot = slot;
+      this.#executor.memoryBytesMax = memoryBytesMax;
       await this.#executor.machine.open?.();
       await this.#executor.machine.load(replay(chunks));
     } catch (error) {

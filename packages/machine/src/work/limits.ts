@@ -77,9 +77,9 @@ export const backlogFullError = (effect: string | null): RslError =>
     : new RslError(
         'RSL_EFFECT_BACKLOG_FULL',
         `too many effects of the kind ${effect.slice(0, 100)} are pending, so the command was ` +
-          "undone; retry with backoff, and look in the leader's log for why they fail or are " +
-          "slow. An effect's function must use its context's `commands`, not the node's, or the " +
-          'backlog may never drain',
+          'undone; retry with backoff, and see in `rsl status` whether they fail, are slow, or ' +
+          "are held (holdEffects). An effect's function must use its context's `commands`, not " +
+          "the node's, or the backlog may never drain",
       );
 
 export const tooManyWaitingSessionsError = (count: number): RslError =>

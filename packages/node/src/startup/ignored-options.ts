@@ -20,7 +20,7 @@ export function warnOfIgnoredOptions(
     if (Object.keys(options.clients ?? {}).length > 0)
       warn('clients', `${reason}, because it has no client address`);
   }
-  for (const option of ['store', 'queryTimeoutMs'] as const)
+  for (const option of ['holdEffects', 'queryTimeoutMs', 'store'] as const)
     if (options[option] !== undefined && isPlainStateMachine(options.machine))
       warn(option, 'it applies only to a definition from defineMachine');
   const hasDefaultListener = network.clients !== undefined && !isCustom(options.clients);

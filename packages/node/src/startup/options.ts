@@ -39,6 +39,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
 export const nodeOptionNames: OptionNames<NodeOptions> = {
   machine: true,
   effects: true,
+  holdEffects: true,
   store: true,
   id: true,
   members: true,
@@ -62,6 +63,13 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
   ...forwardedOptionNames,
 };
 
+const booleanOptionNames = [
+  'allowMemoryStorage',
+  'allowPlaintext',
+  'holdEffects',
+  'renewsLostStores',
+] as const;
+
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
 export function checkNodeOptions(
   options: Omit<NodeOptions, 'machine'> & { readonly machine?: unknown },
@@ -72,14 +80,15 @@ export function checkNodeOptions(
   const definition = hasMethod(options.machine, 'create')
     ? (options.machine as Machine)
     : undefined;
-  checkEffectHandlers(definition?.effects ?? {}, options.effects);
-  for (const name of ['allowMemoryStorage', 'allowPlaintext', 'renewsLostStores'] as const) {
+  for (const name of booleanOptionNames) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(
       name,
       `expected true or false, got ${describeValue(options[name])}`,
     );
   }
+  if (options.holdEffects !== true || options.effects !== undefined)
+    checkEffectHandlers(definition?.effects ?? {}, options.effects);
   for (const name of ['log', 'transport', 'clients', 'snapshots'] as const) {
     const value = options[name];
     if (value === undefined || isRecord(value) || (name === 'clients' && value === false)) continue;
@@ -162,7 +171,7 @@ export interface ResolvedMachine {
 }
 
 export function resolveMachine(options: NodeOptions): ResolvedMachine {
-  const { machine, queryTimeoutMs } = options;
+  const { holdEffects, machine, queryTimeoutMs } = options;
   const store = checkedStoreOf(options);
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
@@ -172,6 +181,7 @@ export function resolveMachine(options: NodeOptions): ResolvedMachine {
     throw new InvalidOptionError('machine', reason);
   }
   const instance = (machine as Machine).create({
+    holdEffects,
     queryTimeoutMs,
     ...(store !== undefined && { store }),
   });

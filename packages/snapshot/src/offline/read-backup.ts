@@ -24,12 +24,16 @@ export interface ReadBackupOptions {
 
 /** A verified backup, which is valid until the function that receives it has finished. */
 export interface BackupContent {
+  /** The name of the group that saved it. */
+  readonly group: string;
   /** The last slot that the state reflects. */
   readonly slot: Slot;
   /** The replicated time of that slot, in Unix milliseconds. */
   readonly timeMs: number;
   /** The application version with which the state was saved. */
   readonly version: number;
+  /** The group's limit on its replicated memory. */
+  readonly memoryBytesMax: number;
   /** True if the group ran a release, as it does with a machine from `defineMachine`. */
   readonly hasRelease: boolean;
   /** Streams the bytes that the state machine saved. Each call starts from the first byte. */
@@ -45,7 +49,7 @@ export async function readBackup<T>(
   use: (content: BackupContent) => Promise<T>,
 ): Promise<T> {
   checkOptionNames(options, { backup: true, onProgress: true });
-  const reader = await openVerifiedBackup(options);
+  const { group, reader } = await openVerifiedFile(options);
   const onProgress = progressReporter(options, 'loading', reader.meta.bytes);
   async function* readState(): AsyncGenerator<Uint8Array> {
     const image = new ImageReader(streamContent(reader, onProgress));
@@ -54,22 +58,27 @@ export async function readBackup<T>(
   }
   try {
     const { settings, slot, timeMs } = await new ImageReader(streamContent(reader)).readHeader();
-    const { applicationVersion: version, release } = settings;
+    const { applicationVersion: version, memoryBytesMax, release } = settings;
     // Slot 0 stands for a restore, which may have converted the state for another machine.
-    return await use({ slot, timeMs, version, hasRelease: (release?.slot ?? 0) > 0, readState });
+    const hasRelease = (release?.slot ?? 0) > 0;
+    return await use({ group, slot, timeMs, version, memoryBytesMax, hasRelease, readState });
   } finally {
     await reader.close();
   }
 }
 
 export async function openVerifiedBackup(options: ReadBackupOptions): Promise<FileSnapshotReader> {
-  const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
+  return (await openVerifiedFile(options)).reader;
+}
+
+async function openVerifiedFile(options: ReadBackupOptions): ReturnType<typeof openSnapshotFile> {
+  const { group, reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
     checkLayoutIsKnown(reader.meta);
     if (isEmptyState(reader.meta))
       throw new InvalidOptionError('backup', `${options.backup} is of slot 0, and holds no data`);
     await reader.verify(progressReporter(options, 'verifying', reader.meta.bytes));
-    return reader;
+    return { group, reader };
   } catch (error) {
     await reader.close();
     throw error;

@@ -145,9 +145,18 @@ export function judgeHealth(facts: GroupFacts): GroupHealth {
   return {
     kind: !isAvailable ? 'unavailable' : problems.length > 0 ? 'degraded' : 'healthy',
     failuresTolerated,
-    message: [summary, count, ...problems].join(' '),
+    message: [summary, count, ...problems, ...describePartialHold(voters)].join(' '),
     members: judged,
   };
+}
+
+/** Only the leader attempts side effects, so they are held only if every voter holds them. */
+function describePartialHold(voters: readonly MemberFacts[]): string[] {
+  const holders = voters.filter(({ condition }) => condition?.alarms.includes('effects-held'));
+  if (holders.length === 0) return [];
+  return voters
+    .filter((member) => member.condition !== undefined && !holders.includes(member))
+    .map(({ id }) => `Member ${id} lacks holdEffects, and sends the effects whenever it leads.`);
 }
 
 const describeMargin = (failures: number): string =>

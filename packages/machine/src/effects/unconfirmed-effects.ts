@@ -6,7 +6,7 @@
 import type { Replica } from '@rsl/core';
 import type { WorkItem } from '../work/work-item.ts';
 
-interface HeldEffectsOptions {
+interface UnconfirmedEffectsOptions {
   readonly replica: Pick<Replica, 'confirm'>;
   /** False once the leadership has ended. */
   readonly isNeeded: () => boolean;
@@ -16,13 +16,13 @@ interface HeldEffectsOptions {
   readonly onConfirmed: () => void;
 }
 
-export class HeldEffects {
-  readonly #options: HeldEffectsOptions;
+export class UnconfirmedEffects {
+  readonly #options: UnconfirmedEffectsOptions;
   readonly #added: WorkItem[] = [];
   #confirmed: WorkItem[] = [];
   #isConfirming = false;
 
-  constructor(options: HeldEffectsOptions) {
+  constructor(options: UnconfirmedEffectsOptions) {
     this.#options = options;
   }
 
