@@ -3,6 +3,7 @@
  * transport. The *application* runs the state machine and serves callers. On one thread they call
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`.
  */
+import type { LogExcerpt, LogRange } from './api/replica-internals.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from './api/replica-metrics.ts';
 import type { PeerReport, ReplicaStatus } from './api/replica-status.ts';
 import type { GroupHealth, PendingMigration } from './api/health.ts';
@@ -201,6 +202,8 @@ export interface EngineCalls {
   skipSlot(slot: Slot, without: readonly ReplicaId[]): Promise<SkipProgress>;
   /** Resolves with the slot's newest value in the log, if any. */
   readSlot(slot: Slot): Promise<Value | undefined>;
+  /** See `ReplicaInternals.readLog`. */
+  readLog(range: LogRange): Promise<LogExcerpt>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
    * Resolves when a leader asks this replica to take over. The caller should then poll the

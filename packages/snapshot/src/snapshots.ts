@@ -60,6 +60,8 @@ export interface Snapshots extends SnapshotsPart {
   readonly isSavingPaused: boolean;
   /** The store's `location`, such as its directory. */
   readonly location: string | undefined;
+  /** The options `retainSlots` and `retainBytes`. */
+  readonly retainedLog: { readonly slots: number; readonly bytes: number };
   /** The complete, durable snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /** The operations in progress, at most one of each kind. */
@@ -132,6 +134,7 @@ export const snapshotsWorkerEntry = (
 
 class SnapshotsImpl implements Snapshots {
   isSavingPaused = false;
+  readonly retainedLog: Snapshots['retainedLog'];
   readonly wrapper: Factory<ProtocolWrapper>;
   readonly #store: Factory<SnapshotStore>;
   readonly #options: SaveOptions;
@@ -145,6 +148,7 @@ class SnapshotsImpl implements Snapshots {
     const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#store = store;
     this.#options = options;
+    this.retainedLog = { slots: protocol.retainSlots, bytes: protocol.retainBytes };
     this.wrapper = {
       ...snapshotsWorkerEntry(protocol),
       remote: { module, name: 'snapshotsWorkerEntry', options: protocol },

@@ -157,7 +157,7 @@ const adminRequests: Decoder = {
   async run(input, measure) {
     const [name = ''] = bufferOf(input).toString('latin1').split(' ');
     // The fakes lack what the other operations need.
-    const operation = /^(group|snapshot|node)\./.test(name) ? 'snapshot.read' : name;
+    const operation = /^(group|log|snapshot|node)\./.test(name) ? 'snapshot.read' : name;
     const client = { user: 'ann', role: 'admin', isNonMember: false } as const;
     const request = { ...client, operation, timeoutMs: 1, signal: replica.ended };
     const bytes = input.subarray(name.length + 1);

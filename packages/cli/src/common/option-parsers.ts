@@ -19,6 +19,15 @@ export function parseBoundedInteger(text: string, min: number, max: number, hint
   throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}${hint}.`);
 }
 
+const unitMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Returns milliseconds. */
+export function parseDuration(text: string): number {
+  const [, count, unit] = /^([1-9]\d{0,5})([smhd])$/.exec(text) ?? [];
+  if (unit !== undefined) return Number(count) * unitMs[unit as keyof typeof unitMs];
+  throw new InvalidArgumentError('Expected a whole number and s, m, h or d, such as 36h or 7d.');
+}
+
 export const parseReplicaId = (text: string): number => parseBoundedInteger(text, 1, 65_535);
 
 export function parsePriority(text: string): number {

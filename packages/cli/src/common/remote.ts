@@ -85,7 +85,7 @@ export async function withConnection<T>(
 /** The operations that change nothing, so that a lost connection leaves no outcome in doubt. */
 const readingOperations = /\.(identity|status|overview|can-stop|list|read|open-\w+)$/;
 
-async function connectTo(options: ConnectAdminOptions): Promise<AdminConnection> {
+export async function connectTo(options: ConnectAdminOptions): Promise<AdminConnection> {
   const node = await connectAdmin(options).catch((error) => Promise.reject(toFlagError(error)));
   const call: AdminConnection['call'] = (name, ...rest) =>
     node.call(name, ...rest).catch((cause: unknown) => {

@@ -23,6 +23,7 @@ const unsharedFlags = new Set([
   'host',
   // These describe a single run.
   'to',
+  'follow',
   'from',
   'through',
   'backup',

@@ -1,11 +1,12 @@
 /** Defines `rsl backup` and `rsl snapshot`. Results are printed as JSON. */
-import { isRslError } from '@rsl/core';
+import { InvalidOptionError, isRslError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { AdminConnection } from '@rsl/node';
 import { writeBackup } from '@rsl/node/internal';
 import type { Command } from 'commander';
+import type { FollowFlags } from '../archiver/follow.ts';
 import { toPrintable } from '../common/format.ts';
-import { timeoutOption } from '../common/option-parsers.ts';
+import { parseDuration, parseHostPort, timeoutOption } from '../common/option-parsers.ts';
 import { printJson, printToStderr } from '../common/output.ts';
 import { showProgress, withProgress } from '../common/progress.ts';
 import {
@@ -19,6 +20,10 @@ import {
 } from '../common/remote.ts';
 
 type CopyFlags = RemoteFlags & { readonly to: string };
+type BackupFlags = CopyFlags &
+  Partial<FollowFlags> & { readonly timeout: number; readonly follow?: boolean };
+
+const defaultKeep = '7d';
 
 /** Saving has no time limit. The polling for its progress detects a node that has gone silent. */
 const untilDone = { timeoutMs: 2_000_000_000 };
@@ -29,9 +34,14 @@ export function addSnapshotCommands(root: Command): void {
     .description('Writes a backup with every acknowledged command to a directory on this machine.')
     .requiredOption(...toOption)
     .addOption(timeoutOption(10))
-    .action((flags: CopyFlags & { readonly timeout: number }) =>
-      withAnyNode(flags, (node) => backUp(node, flags)),
-    );
+    .option('--follow', 'keep running, and archive every slot, so that any time can be restored')
+    .option(
+      '--keep <duration>',
+      `with --follow: how far back the archive reaches (default: ${defaultKeep})`,
+      parseDuration,
+    )
+    .option('--metrics <host:port>', 'with --follow: serve the lag at /metrics', parseHostPort)
+    .action(runBackup);
   const snapshot = root.command('snapshot').description('Manages the snapshots of one node.');
   const add = (
     name: string,
@@ -72,6 +82,17 @@ export function addSnapshotCommands(root: Command): void {
   add('copy', 'Copies the newest snapshot, even without a majority.', async (node, _, flags) =>
     download(node, await node.call('snapshot.open-stored'), flags),
   ).requiredOption(...toOption);
+}
+
+async function runBackup(flags: BackupFlags, command: Command): Promise<void> {
+  if (flags.follow === true) {
+    const { followUntilStopped } = await import('../archiver/follow.ts');
+    return followUntilStopped({ ...flags, keep: flags.keep ?? parseDuration(defaultKeep) });
+  }
+  for (const name of ['keep', 'metrics'])
+    if (command.getOptionValueSource(name) === 'cli')
+      throw new InvalidOptionError(`--${name}`, 'applies only with --follow');
+  return withAnyNode(flags, (node) => backUp(node, flags));
 }
 
 async function backUp(node: AdminConnection, flags: CopyFlags & { timeout: number }) {

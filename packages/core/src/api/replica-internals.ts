@@ -1,5 +1,7 @@
 /** What the other `@rsl` packages need from a replica beyond its public methods. */
-import type { ReplicaId } from '../paxos/membership.ts';
+import type { Membership, ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Value } from '../paxos/value.ts';
 import type { CallOptions, ReadLevel } from './call-types.ts';
 import type { MulticallTarget } from './multicall-target.ts';
 
@@ -15,6 +17,35 @@ export interface ReplicaInternals {
    * Rejects with RSL_OVERLOADED if too many queries wait for their turn.
    */
   query<T>(level: ReadLevel, options: CallOptions, query: () => T): Promise<T>;
+  /**
+   * Reads slots that have executed, once their values and outcomes are durable. Rejects with
+   * RSL_LOG_TRUNCATED, with RSL_LOG_CORRUPT, or like a read while the replica may have diverged.
+   */
+  readLog(range: LogRange): Promise<LogExcerpt>;
+}
+
+/** The slots to read. Only the first may take their values beyond `bytesMax`. */
+export interface LogRange {
+  readonly from: Slot;
+  readonly through: Slot;
+  readonly bytesMax: number;
+}
+
+/** One or more consecutive slots, with what a replay needs to execute and verify them. */
+export interface LogExcerpt {
+  /** The replica's latest configuration. */
+  readonly membership: Membership;
+  /** The group's first configuration, if the replica knows it. */
+  readonly firstMembership?: Membership;
+  readonly slots: readonly {
+    readonly slot: Slot;
+    readonly value: Value;
+    /** The checksum of what the slot has produced, or 0 if that is unknown. */
+    readonly outcomes: number;
+    /** The runtime that produced `outcomes`. */
+    readonly runtime: string;
+    readonly isSkipped: boolean;
+  }[];
 }
 
 /**

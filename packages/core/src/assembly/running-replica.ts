@@ -165,6 +165,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
         listen: (listener) => void this.on('report', listener),
       },
       query: (level, options, query) => queries.run(level, options, query),
+      readLog: async (range) => {
+        checkInteger('through', range.through, range.from, this.executedThrough);
+        this.#scheduler.refusals.checkRead();
+        return this.#context.engine.call('readLog', range);
+      },
     };
   }
 

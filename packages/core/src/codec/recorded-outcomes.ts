@@ -95,12 +95,22 @@ export class OutcomeCollector {
     this.#through = Math.max(this.#through, slot);
     const jsRuntime = reader.shortText();
     if (count > 0) this.#addRange({ after: last - count, through: last, jsRuntime });
-    for (let next = last - count + 1; next <= last; next += 1) {
+    for (let next = last - count + 1; next <= last; ) {
       const index = Math.floor(next / slotsPerPage);
       let page = this.#pages.get(index);
       if (page === undefined) this.#pages.set(index, (page = new Uint32Array(slotsPerPage)));
-      page[next % slotsPerPage] = reader.u32();
+      const start = next % slotsPerPage;
+      const end = Math.min(slotsPerPage, start + last + 1 - next);
+      for (let i = start; i < end; i += 1) page[i] = reader.u32();
+      next += end - start;
     }
+  }
+
+  /** Frees the pages that hold only slots below `before`. */
+  truncate(before: Slot): void {
+    for (const index of this.#pages.keys())
+      if ((index + 1) * slotsPerPage <= before) this.#pages.delete(index);
+    this.#runtimeRanges = this.#runtimeRanges.filter(({ through }) => through >= before);
   }
 
   get outcomes(): RecordedOutcomes {

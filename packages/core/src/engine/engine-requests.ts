@@ -7,6 +7,7 @@ import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { StatusRequest } from '../codec/status-codec.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import type { EngineComponents } from './components.ts';
+import { readExecutedLog } from './execution/executed-log.ts';
 
 /** The calls that must not wake an idle group, because they are made periodically. */
 export const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
@@ -37,6 +38,7 @@ export function createCalls(components: EngineComponents): EngineCalls {
     migrationAfterStop: async (member) => releases.migrationAfterStop(member),
     peerReports: async () => poller.peerReports(),
     skipSlot: async (slot, without) => skipAgreement.request(slot, new Set(without)),
+    readLog: (range) => readExecutedLog(components, range),
     readSlot: async (slot) => {
       const { log } = components;
       if (slot < log.info().firstSlot) return undefined;

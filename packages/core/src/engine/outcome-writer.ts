@@ -6,10 +6,17 @@
  * While the members' runtimes are equal, no result waits for its record, because that would add a
  * second write to every command. A crash can therefore leave the last slots unrecorded. A normal
  * close records them all.
+ *
+ * A running log cannot return these records, so their checksums also stay in memory for an archiver.
  */
 import type { Application } from '../boundary.ts';
-import { hasNoSlots } from '../codec/recorded-outcomes.ts';
-import type { RslError } from '../errors/errors.ts';
+import {
+  hasNoSlots,
+  OutcomeCollector,
+  recordedChecksumOf,
+  type RecordedOutcomes,
+} from '../codec/recorded-outcomes.ts';
+import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
 import { recordIntervalMsMin, recordIntervalOf } from '../paxos/learning/decided-through-writer.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
@@ -39,17 +46,32 @@ interface OutcomeWriterDeps {
   readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
   readonly groupCommit: Pick<GroupCommit, 'add' | 'whenDurable'>;
   readonly persist: Persist;
+  readonly recovered?: { readonly outcomes?: RecordedOutcomes | undefined };
 }
 
 /** How many heartbeat intervals a closing follower waits to learn the fate of its last votes. */
 const closeWaitHeartbeats = 2;
 /** Several minutes of records. Beyond that, the oldest are dropped. */
 const deferredRecordsMax = 4_096;
+/** The checksums in memory take 4 bytes for each slot in the log, but at most about 16 MiB. */
+const keptSlotsMax = 4 * 1024 * 1024;
+const keptTruncationIntervalSlots = 4_096;
+const waitersMax = 64;
+
+interface Waiter {
+  readonly slot: Slot;
+  readonly resolve: () => void;
+  readonly reject: (error: RslError) => void;
+}
 
 export class OutcomeWriter {
   readonly #deps: OutcomeWriterDeps;
   /** The records that wait for the end of a probation, or for disk space. */
   #deferred: OutcomesRecord[] = [];
+  /** The records of this run. */
+  readonly #kept = new OutcomeCollector();
+  #keptTruncatedAt: Slot = 0;
+  #waiters: Waiter[] = [];
   #wantedThrough: Slot = 0;
   #flushedThrough: Slot = 0;
   /** The outcomes up to this slot are durable. It advances only for `recordThrough`. */
@@ -107,6 +129,27 @@ export class OutcomeWriter {
     this.#deps.application.requestOutcomes?.(slot);
   }
 
+  /** Resolves once the values and the outcomes up to `slot`, which has executed, are durable. */
+  async whenRecorded(slot: Slot): Promise<void> {
+    if (slot <= this.recordedThrough) return;
+    // The reserve of a log that is almost full is for the writes that free space.
+    if (this.#deps.disk.isLow)
+      throw new OverloadedError('logReserveBytes', "this member's log is almost full");
+    if (this.#waiters.length >= waitersMax)
+      throw new OverloadedError('waitersMax', `${waitersMax} reads of the log wait for the disk`);
+    this.recordThrough(slot);
+    this.#deps.inbox.scheduleTurn();
+    return new Promise((resolve, reject) => this.#waiters.push({ slot, resolve, reject }));
+  }
+
+  /** Returns the records that apply to `slot`: those of this run, or else of an earlier one. */
+  outcomesOf(slot: Slot): RecordedOutcomes {
+    const kept = this.#kept.outcomes;
+    const earlier = this.#deps.recovered?.outcomes ?? kept;
+    const isKept = kept.generation > earlier.generation || recordedChecksumOf(kept, slot) !== 0;
+    return isKept ? kept : earlier;
+  }
+
   /**
    * True if this turn writes outcomes that will count toward a confirmation. The decisions must be
    * recorded first, or a restart could skip those slots with a peer's snapshot of another history.
@@ -125,12 +168,22 @@ export class OutcomeWriter {
     for (const record of this.#takeRecords()) groupCommit.add([record], []);
     groupCommit.whenDurable(() => {
       this.recordedThrough = through;
+      for (const { resolve, slot } of this.#waiters) if (slot <= through) resolve();
+      this.#waiters = this.#waiters.filter(({ slot }) => slot > through);
       inbox.scheduleTurn();
     });
   }
 
+  #keep(record: OutcomesRecord): void {
+    this.#kept.add(record);
+    if (record.slot - this.#keptTruncatedAt < keptTruncationIntervalSlots) return;
+    this.#keptTruncatedAt = record.slot;
+    this.#kept.truncate(Math.max(this.#deps.log.info().firstSlot, record.slot - keptSlotsMax));
+  }
+
   #takeRecords(): readonly OutcomesRecord[] {
     const records = this.#deps.application.takeOutcomes();
+    for (const record of records) this.#keep(record);
     return this.#deferred.length === 0 ? records : [...this.#deferred.splice(0), ...records];
   }
 
@@ -179,6 +232,8 @@ export class OutcomeWriter {
   close(failure: RslError | undefined): void {
     const { disk, lifecycle, persist } = this.#deps;
     this.#closing?.resolve();
+    for (const { reject } of this.#waiters.splice(0))
+      reject(new RslError('RSL_CLOSED', 'the replica has stopped', { cause: failure }));
     if (failure !== undefined && failure.code !== 'RSL_STATE_MACHINE_FAILED') return;
     if (disk.isLow || lifecycle.isRolledBack) return;
     for (const record of this.#takeWritable()) persist(record, () => {});

@@ -3,6 +3,8 @@ import type { Administer } from '@rsl/client';
 import { InvalidOptionError, type Logger, type PeerAddress, RslError } from '@rsl/core';
 import { checkRole } from '@rsl/core/internal';
 import { checkOptionNames } from '@rsl/core/protocol';
+import { binaryOperations } from './connect-admin.ts';
+import { LogServer } from './log-server.ts';
 import { type Operation, type OperationContext, operations } from './operations.ts';
 import { RemoteReaders } from './remote-readers.ts';
 
@@ -12,10 +14,13 @@ export function createAdministration(
   node: OperationContext['node'] & Pick<OperationContext, 'replica'>,
   listedMembers: readonly PeerAddress[],
   logger: Logger,
+  dataDir?: string,
 ): Administer {
   const { replica } = node;
   const readers = new RemoteReaders(logger);
-  const shared = { node, replica, listedMembers, readers, progress: { lagging: [] } };
+  const log = new LogServer(dataDir);
+  const shared = { node, replica, listedMembers, log, readers, progress: { lagging: [] } };
+  const loggedConnections = new WeakSet<AbortSignal>();
   return async (request) => {
     const { args, operation: name, signal, timeoutMs, user } = request;
     const operation = operationsByName.get(name) as Operation<object, unknown> | undefined;
@@ -31,7 +36,11 @@ export function createAdministration(
       checkRole(request.role, operation.role, `the operation ${name}`);
     }
     checkOptionNames(args, operation.argNames);
-    if (operation.role === 'admin' && name !== 'snapshot.read')
+    // An archiver repeats these operations all the time, so log only the first of its connection.
+    const isRepeated = binaryOperations.has(name) || name === 'log.status';
+    const isLogged = operation.role === 'admin' && !(isRepeated && loggedConnections.has(signal));
+    if (isLogged) loggedConnections.add(signal);
+    if (isLogged)
       logger.info(
         { event: 'admin-operation', operation: name, args, user },
         'running an operation',

@@ -60,6 +60,12 @@ const optionNames: OptionNames<ConnectAdminOptions> = {
   timeoutMs: true,
   memberIds: true,
 };
+/** The operations whose reply is not JSON. */
+export const binaryOperations: ReadonlySet<string> = new Set([
+  'log.read',
+  'release.read',
+  'snapshot.read',
+]);
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2_000_000_000;
 
@@ -79,7 +85,7 @@ export async function connectAdmin(options: ConnectAdminOptions): Promise<AdminC
     async call(name, args = {} as never, { timeoutMs = defaultTimeoutMs } = {}) {
       checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
       const reply = await channel.request(name, args, timeoutMs);
-      return (name === 'snapshot.read' ? reply : parseReply(reply)) as never;
+      return (binaryOperations.has(name) ? reply : parseReply(reply)) as never;
     },
     close: () => channel.close(),
   };

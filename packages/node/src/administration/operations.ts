@@ -17,6 +17,7 @@ import { openCurrentSnapshot } from '../storage/backup.ts';
 import type { AddOptions, MembersChange } from '../membership/members.ts';
 import { groupMonitorOf } from '../monitor/group-monitor.ts';
 import type { MonitorTarget } from '../monitor/member-report.ts';
+import type { LogServer } from './log-server.ts';
 import { membersStateOf } from './members-state.ts';
 import type { RemoteReaders } from './remote-readers.ts';
 import { toTaggedJson } from './tagged-json.ts';
@@ -33,6 +34,7 @@ export interface OperationContext {
   /** The node's `members` option. */
   readonly listedMembers: readonly PeerAddress[];
   readonly readers: RemoteReaders;
+  readonly log: LogServer;
   /** What the latest membership change through this node is waiting for. */
   readonly progress: { lagging: readonly LaggingMember[] };
   /** The client's timeout, and a signal that aborts when its connection closes. */
@@ -214,6 +216,14 @@ export const operations = {
       checkInteger('offset', offset, 0, Number.MAX_SAFE_INTEGER);
       return readers.read(call.signal, offset);
     },
+  ),
+
+  'log.status': changing((context) => context.log.status(context)),
+  'log.read': withArgs<{ from: number; offset: number }>('admin', { from: true, offset: true })(
+    (context, { from, offset }): Promise<Uint8Array> => context.log.readLog(context, from, offset),
+  ),
+  'release.read': withArgs<{ id: string; offset: number }>('admin', { id: true, offset: true })(
+    ({ log }, { id, offset }): Promise<Uint8Array> => log.readRelease(id, offset),
   ),
 
   'handler.unblock': withArgs<{ name: string }>('admin', { name: true })(({ node }, { name }) =>

@@ -145,8 +145,14 @@ export async function assembleNode(
   await finishStart(node, async () => {
     if (ownsLog) finishDirectory(dataDir, log, logger);
     if (isLocal && ownsLog) await startLocalGroup(node, { ...options, dataDir }, logger);
-    const gateway = { administer: createAdministration(node, members, logger), clock, logger };
-    node.clients = await serve(replica, network, { ...gateway, stateMachine, users });
+    const administer = createAdministration(node, members, logger, dataDir);
+    node.clients = await serve(replica, network, {
+      administer,
+      clock,
+      logger,
+      stateMachine,
+      users,
+    });
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)
