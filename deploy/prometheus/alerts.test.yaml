@@ -343,3 +343,36 @@ tests:
             exp_annotations:
               summary: Member 1 of rsl needs a new certificate.
       - { alertname: RslCertificateExpiring, eval_time: 3m }
+
+  - name: RslArchiveBehind fires for a lagging, a dead and a restarting archiver
+    interval: 1m
+    input_series:
+      - series: rsl_archive_lag_seconds{job="rsl_archiver",instance="healthy"}
+        values: 1x9
+      - series: up{job="rsl_archiver",instance="healthy"}
+        values: 1x9
+      - series: rsl_archive_lag_seconds{job="rsl_archiver",instance="lagging"}
+        values: 1 61 121 1 1
+      - series: up{job="rsl_archiver",instance="dead"}
+        values: 1 0 0 1 1
+      - series: rsl_archive_lag_seconds{job="rsl_archiver",instance="restarting"}
+        values: 1 stale +Inf 1 1
+      - series: up{job="rsl_archiver",instance="restarting"}
+        values: 1 0 1 1 1
+    alert_rule_test:
+      - { alertname: RslArchiveBehind, eval_time: 1m30s }
+      - alertname: RslArchiveBehind
+        eval_time: 2m30s
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rsl_archiver, instance: dead }
+            exp_annotations:
+              summary: The archiver dead is down, or over a minute behind.
+          - exp_labels: { severity: critical, job: rsl_archiver, instance: lagging }
+            exp_annotations:
+              summary: The archiver lagging is down, or over a minute behind.
+          - exp_labels: { severity: critical, job: rsl_archiver, instance: restarting }
+            exp_annotations:
+              summary: The archiver restarting is down, or over a minute behind.
+      - { alertname: RslArchiveBehind, eval_time: 3m30s }
+      - { alertname: RslMemberDown, eval_time: 2m30s }
+      - { alertname: RslGroupDown, eval_time: 2m30s }

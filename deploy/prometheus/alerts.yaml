@@ -140,3 +140,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Member {{ $labels.replica }} of {{ $labels.job }} needs a new certificate.
+
+      # An archiver that is dead or frozen reports no lag, but fails its scrapes.
+      - alert: RslArchiveBehind
+        expr: |
+          count by (job, instance) (
+            rsl_archive_lag_seconds > 60 or up{job=~"rsl_archiver.*"} == 0
+          )
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The archiver {{ $labels.instance }} is down, or over a minute behind.

@@ -14,3 +14,9 @@ scrape_configs:
     # List every member, under a name that its certificate contains.
     static_configs:
       - targets: ['db1:8401', 'db2:8401', 'db3:8401']
+
+  # List the --metrics address of each `backup --follow`, as in ['backup1:8402'].
+  - job_name: rsl_archiver
+    scrape_interval: 15s
+    static_configs:
+      - targets: []

@@ -66,3 +66,14 @@ test('accepts the commands and the variables for Kubernetes', async () => {
   const preStop = argumentsIn(lifecycle.preStop.exec.command.at(-1));
   expect(await accept(preStop, variables)).toBe('can-stop');
 });
+
+test("accepts the archiver's commands and settings", async () => {
+  const unit = readDeployFile('systemd/rsl-archiver.service').replaceAll('\\\n', '');
+  const start = /^ExecStart=.*/m.exec(unit)?.[0].replace('/etc/rsl', deployPath('systemd'));
+  expect(await accept(argumentsIn(start))).toBe('backup');
+
+  const [, statefulSet] = parseAllDocuments(readDeployFile('kubernetes/archiver.yaml'));
+  const [{ args, env }] = statefulSet!.toJS().spec.template.spec.containers;
+  const variables = (env as { name: string; value: string }[]).map((one) => [one.name, one.value]);
+  expect(await accept(args, Object.fromEntries(variables))).toBe('backup');
+});

@@ -131,6 +131,8 @@ async function checkSelectors(): Promise<void> {
   for (const selector of new Set(selectors)) {
     // The server has no side effects. A test of @rsl/admin compares the reference with the code.
     if (selector.startsWith('rsl_effects_') && reference.includes(`\`${selector}{`)) continue;
+    // No archiver runs here. The suite `archive` reads its metric.
+    if (selector.includes('rsl_archive')) continue;
     const values = await prometheus.query(`last_over_time(${selector}[5m])`);
     assert.ok(values.length > 0, `no series matches ${selector}`);
   }
