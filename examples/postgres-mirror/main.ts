@@ -32,7 +32,7 @@ for (let after = stored.rows[0]?.position; ; after = undefined) {
   }
 }
 
-/** Without `after`, the first entry lists the root of the latest state, and so replaces all rows. */
+/** Without `after`, the first entry lists the root, and so replaces all rows. */
 async function follow(after: string | undefined): Promise<void> {
   const start = after === undefined ? { sinceMs: Date.now() } : { after };
   const releases = join(archive, 'releases');
@@ -55,7 +55,8 @@ async function write({ cleared, rows }: RowChanges, position: string): Promise<v
   for (let i = 0; i < rows.length; i += rowsPerStatement) {
     const next = rows.slice(i, i + rowsPerStatement);
     await db.query(
-      `WITH changed (field, key, value) AS (SELECT * FROM unnest($1::text[], $2::text[], $3::json[])),
+      `WITH changed (field, key, value) AS (
+         SELECT * FROM unnest($1::text[], $2::text[], $3::json[])),
        deleted AS (DELETE FROM rsl_rows
          WHERE (field, key) IN (SELECT field, key FROM changed WHERE value IS NULL))
        INSERT INTO rsl_rows SELECT * FROM changed WHERE value IS NOT NULL

@@ -32,7 +32,7 @@ const define = (later = {}) =>
     queries: { all: (db) => db.all('SELECT * FROM users') },
   });
 
-test('a test has the rows and the pending work of a backup, and overwrites no database', async () => {
+test('a test has the rows and pending work of a backup, and overwrites no database', async () => {
   const folder = createFolder();
   const [dataDir, backup] = [join(folder, 'data'), join(folder, 'backups')];
   const store = () => new SqliteStore(join(dataDir, 'state.sqlite'));
