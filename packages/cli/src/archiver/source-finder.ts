@@ -35,7 +35,7 @@ export class SourceFinder {
     this.#groupId = groupId;
   }
 
-  learn({ configuration, members }: Pick<LogStatus, 'configuration' | 'members'>): void {
+  learn({ configuration, members }: LogStatus | ReplicaStatus): void {
     if (configuration < this.#known.configuration) return;
     const ids = members.map(({ id }) => id);
     const addresses = members.flatMap((member) => member.addresses['client'] ?? []);
@@ -127,7 +127,9 @@ export class SourceFinder {
   }
 
   #explain(errors: readonly Error[]): Error {
-    const lasting = lastingCodes.flatMap((code) => errors.filter((one) => isRslError(one, code)));
+    const lasting: Error[] = lastingCodes.flatMap((code) =>
+      errors.filter((one) => isRslError(one, code)),
+    );
     const isDown = (error: Error): boolean => isRslError(error, 'RSL_UNREACHABLE');
     const others = errors.filter((error) => !lasting.includes(error) && !isDown(error));
     const error = others[0] ?? lasting[0] ?? (errors[0] as Error);

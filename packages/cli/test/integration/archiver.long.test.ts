@@ -1,7 +1,7 @@
 /** `rsl backup --follow` through changes of the group, gaps and a full disk. */
 import { RslError } from '@rsl/core';
 import { type BankNode, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
-import { startHost, startNode } from '@rsl/node';
+import { silentLogger as logger, startHost, startNode } from '@rsl/node';
 import type { Archive } from '@rsl/snapshot/archive';
 import { ArchiveWriter } from '@rsl/snapshot/src/archive/archive-writer.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -108,7 +108,7 @@ test('stops when another group appears at the address, and refuses it at a start
 
 test("copies a slot that is larger than a client's frame", async () => {
   const group = await TestGroup.create(1);
-  const { dataDir, logger, members } = group.options(1, [1]);
+  const [dataDir, members] = [group.dataDir(1), group.members(1)];
   const limits = { commandBytesMax: 12 * 1024 * 1024 };
   const node = await startNode({ machine: box, id: 1, members, dataDir, logger, limits });
   onTestFinished(() => node.close());
@@ -125,8 +125,8 @@ test("copies a slot that is larger than a client's frame", async () => {
 
 test('archives one group of a host, with its release', async () => {
   const group = await TestGroup.create(1);
-  const { dataDir, logger, members } = group.options(1, [1]);
-  const host = await startHost({ id: 1, members, dataDir: dataDir as string, logger });
+  const [dataDir, members] = [group.dataDir(1), group.members(1)];
+  const host = await startHost({ id: 1, members, dataDir, logger });
   onTestFinished(() => host.close());
   const node = await host.startNode({ machine: box, group: 'second' });
   await node.createGroup();
