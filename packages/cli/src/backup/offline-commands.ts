@@ -7,6 +7,7 @@ import { lockLog } from '@rsl/log-file';
 import { checkLoadable, checkNoLaterSlots } from '@rsl/node/internal';
 import { restoreBackup } from '@rsl/snapshot/offline';
 import { type Command, Option } from 'commander';
+import { addArchiveOption } from '../common/archive-option.ts';
 import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
 import {
   collectSkipSlot,
@@ -15,6 +16,7 @@ import {
   parseSlot,
 } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
+import { parseTime } from '../common/parse-time.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
 import { exportBackup } from './export-backup.ts';
 import { importDatabase } from './import-database.ts';
@@ -42,39 +44,47 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
     .action((backup: string, options: RestoreOptions) => restore(backup, options, builtIn));
   if (builtIn === undefined) addConversions(root);
-  const addReplaying = (name: string, description: string): Command => {
-    const command = root
-      .command(name)
-      .description(description)
-      .requiredOption('--data <directory>', 'data directory of the stopped node or host')
-      .option('--group <name>', 'the group, if --data belongs to a host', parseGroupName)
-      .option('--log <path>', 'the log, if it has moved since the node ran', stripScheme)
-      .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
-      .option(
-        '--accept-mismatch-at <slot>',
-        'accept a replay that differs in this slot',
-        parseSlot,
-      );
-    const machineHelp =
-      'module that exports the machine, and `store` for a state on disk (default: the copies of ' +
-      'the code in --data)';
-    if (builtIn !== undefined) return command;
-    const store = new Option('--store <kind>', 'the store of a state on disk').choices(['sqlite']);
-    return command.option('--machine <path>', machineHelp).addOption(store);
-  };
-  addReplaying('replay', 'Executes the log of a stopped node without modifying its data.')
-    .option('--backup <path>', "backup file or directory to start from (default: --data's own)")
-    .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
-    .action((options: ReplayOptions) => runReplay({ ...options, builtIn }));
-  addReplaying(
-    'recover',
-    'Creates a new group from one survivor after a majority is lost for good.',
-  )
+  addReplay(root, builtIn);
+  const description = 'Creates a new group from one survivor after a majority is lost for good.';
+  addReplaying(root.command('recover').description(description), builtIn)
     .requiredOption('--to <directory>', 'data directory of the new node (empty or missing) or host')
     .option('--new-group <name>', 'name of the new group (default: unchanged)', parseGroupName)
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => withProgress(() => recover({ ...options, builtIn })));
+}
+
+/** Adds the options of a command that executes a log. */
+function addReplaying(command: Command, builtIn: BuiltInMachine | undefined): Command {
+  command
+    .requiredOption('--data <directory>', 'data directory of the stopped node or host')
+    .option('--group <name>', 'the group, if --data belongs to a host', parseGroupName)
+    .option('--log <path>', 'the log, if it has moved since the node ran', stripScheme)
+    .option('--skip-slot <n>', 'slot that hung or crashed (repeatable)', collectSkipSlot, [])
+    .option('--accept-mismatch-at <slot>', 'accept a replay that differs in this slot', parseSlot);
+  const machineHelp =
+    'module that exports the machine, and `store` for a state on disk; a slot of another release ' +
+    'runs the stored copy of that release';
+  if (builtIn !== undefined) return command;
+  const store = new Option('--store <kind>', 'the store of a state on disk').choices(['sqlite']);
+  return command.option('--machine <path>', machineHelp).addOption(store);
+}
+
+function addReplay(root: Command, builtIn: BuiltInMachine | undefined): void {
+  const description = 'Executes an archive, or the log of a stopped node, and modifies neither.';
+  const command = addReplaying(root.command('replay').description(description), builtIn);
+  addArchiveOption(command, 'data', 'folder of `backup --follow`, in place of --data');
+  if (builtIn === undefined) {
+    command
+      .option('--releases <directory>', 'code that --archive may run, such as its own `releases`')
+      .option('--use-machine', 'run --machine in place of the stored releases, unverified', false);
+  }
+  command
+    .option('--backup <path>', "backup file or directory to start from (default: the source's own)")
+    .option('--start-through <slot>', 'start from no snapshot after this slot', parseSlot)
+    .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
+    .option('--at <time>', 'time to stop at in --archive, as in 2027-01-05T14:30:00Z', parseTime)
+    .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
+    .action((options: ReplayOptions) => runReplay({ ...options, builtIn }));
 }
 
 function addConversions(root: Command): void {

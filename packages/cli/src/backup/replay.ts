@@ -1,20 +1,25 @@
-/** Rebuilds a stopped node's state from its snapshots and log, without modifying its files. */
+/** Rebuilds a state from an archive, or from a stopped node's files, and modifies neither. */
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, join } from 'node:path';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
-import { type Machine, withReleases } from '@rsl/node';
-import { loadStoredMachine } from '@rsl/releases/internal';
+import { type Archive, openArchive } from '@rsl/snapshot/archive';
 import {
   type ReplayOptions as LibraryOptions,
+  type OfflineProgress,
   type ReplayResult,
   replay,
 } from '@rsl/snapshot/offline';
 import { isHostDirectory, logPathOf, sourceFilesOf, withLogReader } from '../common/offline-log.ts';
-import { printJson, stderrLogger } from '../common/output.ts';
-import { showLogProgress, showOfflineProgress, withProgress } from '../common/progress.ts';
+import { printJson, printToStderr, programName, stderrLogger } from '../common/output.ts';
+import {
+  canShowProgress,
+  showLogProgress,
+  showOfflineProgress,
+  withProgress,
+} from '../common/progress.ts';
+import { archiveCodeOf, explainMissingRelease } from './archive-code.ts';
+import { type CodeSource, loadMachine, type MachineOptions } from './load-machine.ts';
 import { withScratchFolder } from './scratch-folder.ts';
-import { importSqliteStore } from './sqlite-store.ts';
 
 /** Creates the state machine of a program that always runs the same one, such as `rsl-server`. */
 export type BuiltInMachine = () => {
@@ -25,26 +30,36 @@ export type BuiltInMachine = () => {
   readonly describe?: () => Readonly<Record<string, number>>;
 };
 
-/** The options that `replay` and `recover` share. */
-export interface SourceOptions {
-  readonly data: string;
-  readonly group?: string;
-  /** The log's path, if it is no longer where `data` records it. */
-  readonly log?: string;
+/** How `replay` and `recover` execute a log. */
+interface ExecutionOptions extends MachineOptions {
   /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skipSlot: readonly number[];
   /** The slot of an RSL_REPLAY_MISMATCH to accept. */
   readonly acceptMismatchAt?: number;
-  /** The path of a module that exports the machine. */
-  readonly machine?: string;
-  readonly store?: 'sqlite';
   readonly builtIn?: BuiltInMachine | undefined;
 }
 
-export interface ReplayOptions extends SourceOptions {
+/** The options that `replay` and `recover` share. */
+export interface SourceOptions extends ExecutionOptions {
+  readonly data: string;
+  readonly group?: string;
+  /** The log's path, if it is no longer where `data` records it. */
+  readonly log?: string;
+}
+
+/** Has either `data` or `archive`. */
+export interface ReplayOptions extends Omit<SourceOptions, 'data'> {
+  readonly data?: string;
+  readonly archive?: string;
+  /** The folder of the releases that the replay of an archive may run. */
+  readonly releases?: string;
+  /** The time of the last slot to execute, in Unix milliseconds. */
+  readonly at?: number;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
-  /** A backup, or a directory of backups, to start from instead of the node's snapshots. */
+  /** No snapshot after this slot is used. */
+  readonly startThrough?: number;
+  /** A backup, or a directory of backups, to start from instead of the source's snapshots. */
   readonly backup?: string;
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;
@@ -52,33 +67,67 @@ export interface ReplayOptions extends SourceOptions {
 
 export type Replayed = ReplayResult & { readonly counts: Readonly<Record<string, number>> };
 
+/** A log, with the files that go with it. */
+interface Source {
+  readonly log: LibraryOptions['log'];
+  readonly snapshots: string | undefined;
+  readonly code: CodeSource;
+  /** Where a scratch folder can go if the system has no place for one. */
+  readonly scratchParents: readonly string[];
+}
+
+type Range = Pick<LibraryOptions, 'startThrough' | 'through' | 'to'>;
+
+const progressIntervalMs = 10_000;
+
 export function runReplay(options: ReplayOptions): Promise<void> {
-  const { through, to } = options;
-  return withLogReader(logPathOf(options), async (reader) => {
-    const log = await withProgress(() => reader.openDecidedLog(logOptionsOf(options)));
-    const limits = { ...(through !== undefined && { through }), ...(to !== undefined && { to }) };
-    const print = ({
-      baseSnapshot,
-      counts,
-      migrationSlot,
-      saved,
-      slot,
-      switchSlot,
-      timeMs,
-    }: Replayed): void => {
-      const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
-      const time = new Date(timeMs).toISOString();
-      printJson({
-        slot,
-        time,
-        ...counts,
-        from: baseSnapshot?.slot ?? 0,
-        switchSlot,
-        migrationSlot,
-        ...savedFields,
-      });
+  const { backup, startThrough, to } = options;
+  return withSource(options, (source, through) => {
+    const range = {
+      ...(startThrough !== undefined && { startThrough }),
+      ...(through !== undefined && { through }),
+      ...(to !== undefined && { to }),
     };
-    await withProgress(() => replayLog(options, { log, ...limits }, print));
+    const snapshots = backup ?? source.snapshots;
+    return withProgress(() => execute({ ...source, snapshots }, options, range, printResult));
+  });
+}
+
+/** Opens the node's log or the archive, and calls `use` with the last slot that is asked for. */
+async function withSource(
+  options: ReplayOptions,
+  use: (source: Source, through: number | undefined) => Promise<void>,
+): Promise<void> {
+  const { archive, at, data = '', releases, through } = options;
+  if (at !== undefined && through !== undefined)
+    throw new InvalidOptionError('--at', 'pass either it or --through');
+  if (archive === undefined) {
+    if (at !== undefined) throw new InvalidOptionError('--at', 'needs --archive; use --through');
+    const node = { ...options, data };
+    return withLogReader(logPathOf(node), async (reader) => {
+      const log = await withProgress(() => reader.openDecidedLog(logOptionsOf(node)));
+      await use(nodeSourceOf(node, log), through);
+    });
+  }
+  const log: Archive = await openArchive(archive);
+  const code = archiveCodeOf(log, releases);
+  const source = { log, snapshots: undefined, code, scratchParents: [] };
+  await use(source, at === undefined ? through : await log.slotAt(at)).catch((error: unknown) => {
+    throw explainMissingRelease(error, log, releases);
+  });
+}
+
+function printResult(replayed: Replayed): void {
+  const { baseSnapshot, counts, migrationSlot, saved, slot, switchSlot, timeMs } = replayed;
+  printJson({
+    slot,
+    time: new Date(timeMs).toISOString(),
+    ...counts,
+    from: baseSnapshot?.slot ?? 0,
+    unverifiedSlots: replayed.unverifiedSlots,
+    switchSlot,
+    migrationSlot,
+    ...(saved && { digest: saved.meta.digest, location: saved.location }),
   });
 }
 
@@ -88,70 +137,92 @@ export const logOptionsOf = ({ data, group }: SourceOptions) => ({
   ...(group !== undefined && isHostDirectory(data) && { group }),
 });
 
-/** Executes the log, and calls `use` while the state machine is still open. */
-export async function replayLog(
-  source: SourceOptions & Pick<ReplayOptions, 'backup'>,
-  options: Pick<LibraryOptions, 'log' | 'through' | 'to'>,
+function nodeSourceOf(options: SourceOptions, log: Source['log']): Source {
+  const directory = sourceFilesOf(options);
+  const snapshots = join(directory, 'snapshots');
+  const noCodeError = (): Error => {
+    const advice = 'For the data of the Redis server, run this subcommand with rsl-server instead';
+    const reason = `required, because ${directory} has no copy of the machine's code. ${advice}`;
+    return new InvalidOptionError('--machine', reason);
+  };
+  return {
+    log,
+    snapshots: existsSync(snapshots) ? snapshots : undefined,
+    code: { releases: join(directory, 'releases'), noCodeError },
+    scratchParents: [options.data],
+  };
+}
+
+/** Executes a node's whole log, and calls `use` while the state machine is still open. */
+export const replayLog = (
+  options: SourceOptions,
+  { log }: Pick<LibraryOptions, 'log'>,
+  use: (replayed: Replayed) => unknown,
+): Promise<void> => execute(nodeSourceOf(options, log), options, /* range */ {}, use);
+
+async function execute(
+  { code, log, scratchParents, snapshots }: Source,
+  options: ExecutionOptions,
+  range: Range,
   use: (replayed: Replayed) => unknown,
 ): Promise<void> {
-  const { acceptMismatchAt, builtIn, skipSlot: skip } = source;
-  const snapshots = join(sourceFilesOf(source), 'snapshots');
+  const { acceptMismatchAt, builtIn, skipSlot: skip, useMachine = false } = options;
   // A replay needs an empty store, so each one gets a new directory.
-  const fallbacks = [...(options.to === undefined ? [] : [dirname(options.to)]), source.data];
+  const fallbacks = [...(range.to === undefined ? [] : [dirname(range.to)]), ...scratchParents];
   await withScratchFolder(fallbacks, async (getScratch) => {
-    const { describe, stateMachine } = builtIn?.() ?? (await loadMachine(source, getScratch));
+    const { describe, stateMachine }: ReturnType<BuiltInMachine> = builtIn?.() ?? {
+      stateMachine: await loadMachine(options, code, getScratch),
+    };
     await replay({
-      ...options,
+      ...range,
+      log,
       stateMachine,
       skip,
       logger: stderrLogger,
-      onProgress: showOfflineProgress,
-      beforeClose: (result) => use({ ...result, counts: describe?.() ?? {} }),
+      onProgress: canShowProgress() ? showOfflineProgress : createProgressLines(),
+      beforeClose(result) {
+        const note = describeCode(options, result, stateMachine.releases?.own);
+        if (note !== undefined) printToStderr(`${programName}: ${note}`);
+        return use({ ...result, counts: describe?.() ?? {} });
+      },
+      ...(useMachine && { verifies: false, forbidsMigrations: true }),
       ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
-      ...(existsSync(snapshots) && { snapshots }),
-      ...(source.backup !== undefined && { snapshots: source.backup }),
+      ...(snapshots !== undefined && { snapshots }),
     });
   });
 }
 
-type CreateStore = (directory: string) => unknown;
-
-async function loadMachine(
-  source: SourceOptions,
-  getScratch: () => string,
-): Promise<ReturnType<BuiltInMachine>> {
-  const [path, directory] = [source.machine, sourceFilesOf(source)];
-  const sqlite: CreateStore | undefined = source.store && (await importSqliteStore('--store'));
-  const instantiate = (machine: Machine, create = sqlite) => ({
-    stateMachine: createInstance(machine, create && (() => create(getScratch()))),
-  });
-  if (path === undefined) {
-    const stored = await loadStoredMachine(directory);
-    if (stored !== undefined) return instantiate(stored);
-    const advice = 'For the data of the Redis server, run this subcommand with rsl-server instead';
-    const reason = `required, because ${directory} has no copy of the machine's code. ${advice}`;
-    throw new InvalidOptionError('--machine', reason);
+/** Says which code has run, unless that is plainly the code that was asked for. */
+function describeCode(options: MachineOptions, result: ReplayResult, own: string | undefined) {
+  const { machine, useMachine } = options;
+  const [from, { releases, slot }] = [result.baseSnapshot?.slot ?? 0, result];
+  if (machine === undefined) return undefined;
+  if (from === slot) {
+    const reason = `because the state is a copy of the snapshot of slot ${slot}`;
+    return `${machine} has executed no slot, ${reason}; see --start-through`;
   }
-  const exports: Record<string, unknown> = await import(pathToFileURL(resolve(path)).href);
-  const has = (value: unknown, method: string): boolean =>
-    typeof Reflect.get(Object(value), method) === 'function';
-  const found = [...new Set(Object.values(exports))].filter(
-    (value) => typeof value === 'object' && (has(value, 'create') || has(value, 'execute')),
+  if (useMachine === true)
+    return (
+      `${machine} has executed the slots ${from + 1} to ${slot}, unverified. If it creates other ` +
+      'timers or effects than the original code, check the pending ones with `rsl export`'
+    );
+  const stored = releases.filter((id) => id !== own);
+  if (stored.length === 0) return undefined;
+  const extent = stored.length === releases.length ? 'the slots' : 'some slots';
+  return (
+    `${extent} ran the stored copy of release ${stored.join(' and ')}, as they did originally, ` +
+    `and not ${machine}. To force that code, use \`rsl replay --use-machine\``
   );
-  if (found.length !== 1)
-    throw new InvalidOptionError('--machine', `${path} exports ${found.length} machines, not 1`);
-  if (has(found[0], 'execute')) return { stateMachine: found[0] as StateMachine };
-  const machine = await withReleases(found[0] as Machine, directory);
-  return instantiate(machine, exports['store'] as CreateStore | undefined);
 }
 
-function createInstance(machine: Machine, store: unknown): StateMachine {
-  try {
-    return machine.create(store === undefined ? {} : { store: store as () => unknown });
-  } catch (error) {
-    if (!(error instanceof InvalidOptionError) || error.option !== 'store') throw error;
-    const advice =
-      'pass --store sqlite, or a module that exports the machine and `store(directory)`';
-    throw new InvalidOptionError('--machine', `${error.message}; ${advice}`);
-  }
+/** Without a terminal, a long replay prints a line now and then. */
+function createProgressLines(): (progress: OfflineProgress) => void {
+  let printedAtMs = performance.now();
+  return ({ done, kind, total }) => {
+    if (performance.now() - printedAtMs < progressIntervalMs) return;
+    printedAtMs = performance.now();
+    const [what, unit] = kind === 'executing' ? ['log', 'slots'] : ['snapshot', 'bytes'];
+    const amount = total === undefined ? done : `${done}/${total}`;
+    printToStderr(`${programName}: ${kind} the ${what}: ${amount} ${unit}`);
+  };
 }

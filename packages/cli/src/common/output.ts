@@ -38,11 +38,16 @@ export const printMessage = (message: string): void =>
   isJson ? printJson({ message: message.trim() }) : printLine(message);
 export const printToStderr = (line: string): void => print(process.stderr, line);
 
-/** Prints only warnings, each prefixed with its `file` field. */
+/** Prints only warnings, each prefixed with its `file` or `slot` field, if it has one. */
 export const stderrLogger: Logger = {
   ...silentLogger,
-  warn: ({ err, file }: { readonly err?: unknown; readonly file?: unknown }, message: string) => {
+  warn: (
+    { err, file, slot }: Partial<Record<'err' | 'file' | 'slot', unknown>>,
+    message: string,
+  ) => {
     const reason = err instanceof Error ? `: ${err.message}` : '';
-    printToStderr(`${programName}: ${String(file)}: ${message}${reason}`);
+    const subject = file ?? (slot === undefined ? undefined : `slot ${String(slot)}`);
+    const prefix = subject === undefined ? '' : `${String(subject)}: `;
+    printToStderr(`${programName}: ${prefix}${message}${reason}`);
   },
 };

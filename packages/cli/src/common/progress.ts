@@ -9,7 +9,7 @@ export interface Progress {
   readonly done?: number;
   readonly total?: number | undefined;
   /** Defaults to bytes. */
-  readonly unit?: 'bytes' | 'slots';
+  readonly unit?: 'files' | 'slots';
 }
 
 const updateIntervalMs = 100;
@@ -33,7 +33,9 @@ export async function withProgress<T>(run: () => Promise<T>): Promise<T> {
       return `${label}  ${done > 0 ? `${formatBytes(done)} in ` : ''}${seconds} s`;
     }
     const amount =
-      unit === 'slots' ? `${done}/${total} slots` : `${formatBytes(done)}/${formatBytes(total)}`;
+      unit !== undefined
+        ? `${done}/${total} ${unit}`
+        : `${formatBytes(done)}/${formatBytes(total)}`;
     const left = Number.isFinite(eta) && eta > 0 ? `  ${eta} s left` : '';
     const percent = Math.floor(100 * progress);
     return `${label}  ${Format.BarFormat(progress, options)} ${percent}%  ${amount}${left}`;

@@ -1,9 +1,10 @@
 /** Finds, verifies and reads a backup. */
 import fs from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { InvalidOptionError, type Slot, SnapshotCorruptError } from '@rsl/core';
 import { ImageReader } from '@rsl/core/internal';
 import { checkOptionNames, checkPath, emptyMembership } from '@rsl/core/protocol';
+import { isArchiveSnapshots } from '../archive/archive-index.ts';
 import { isEmptyState } from '../empty-state.ts';
 import { withStorageErrors } from '../errors.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
@@ -97,6 +98,7 @@ async function findBackupFile(backup: string): Promise<string> {
 
 /** Throws if the choice of a snapshot could lose data without the operator knowing it. */
 async function findNewestFile(directory: string): Promise<string> {
+  checkNoArchive(directory);
   const { damage, snapshots } = await inspectSnapshots(directory);
   const newest = snapshots.find(({ meta }) => meta !== undefined && !isEmptyState(meta))?.file;
   if (newest === undefined)
@@ -118,4 +120,17 @@ async function findNewestFile(directory: string): Promise<string> {
   if (groups.size <= 1) return newest;
   const problem = `${directory} has snapshots of several groups (${[...groups].join(', ')})`;
   throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
+}
+
+/** The newest snapshot of an archive may be a day older than its slots. */
+function checkNoArchive(directory: string): void {
+  const snapshots = [resolve(directory), resolve(directory, 'snapshots')].find(isArchiveSnapshots);
+  if (snapshots === undefined) return;
+  const archive = resolve(snapshots, '..');
+  throw new InvalidOptionError(
+    'backup',
+    `${directory} belongs to an archive, whose snapshots lack its later slots. Make a backup ` +
+      `first, with \`rsl replay --archive ${archive} --releases ${resolve(archive, 'releases')} ` +
+      '--to BACKUP`. To lose those slots, pass the path of one snapshot file',
+  );
 }
