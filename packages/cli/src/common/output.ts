@@ -41,13 +41,10 @@ export const printToStderr = (line: string): void => print(process.stderr, line)
 /** Prints only warnings, each prefixed with its `file` or `slot` field, if it has one. */
 export const stderrLogger: Logger = {
   ...silentLogger,
-  warn: (
-    { err, file, slot }: Partial<Record<'err' | 'file' | 'slot', unknown>>,
-    message: string,
-  ) => {
+  warn: ({ err, file, slot }: { err?: unknown; file?: string; slot?: number }, message: string) => {
     const reason = err instanceof Error ? `: ${err.message}` : '';
-    const subject = file ?? (slot === undefined ? undefined : `slot ${String(slot)}`);
-    const prefix = subject === undefined ? '' : `${String(subject)}: `;
+    const subject = file ?? (slot === undefined ? undefined : `slot ${slot}`);
+    const prefix = subject === undefined ? '' : `${subject}: `;
     printToStderr(`${programName}: ${prefix}${message}${reason}`);
   },
 };

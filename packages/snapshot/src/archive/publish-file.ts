@@ -18,10 +18,12 @@ export function publishFile(index: ArchiveIndex, path: string, bytes: Uint8Array
   return withStorageErrors(path, async () => {
     try {
       const file = await nodeFileSystem.open(draft, 'create');
-      await file
-        .write([bytes], 0)
-        .then(() => file.sync())
-        .finally(() => file.close());
+      try {
+        await file.write([bytes], 0);
+        await file.sync();
+      } finally {
+        await file.close();
+      }
       await nodeFileSystem.rename(draft, path);
     } catch (error) {
       await nodeFileSystem.remove(draft).catch(() => {});
@@ -43,7 +45,7 @@ export function publishSlots(
   const { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases } = from;
   const { unrecordedSlots, membership, firstMembership } = from;
   const header = { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases };
-  const bytes = joinRun({ ...header, ...{ unrecordedSlots }, membership, firstMembership }, body);
+  const bytes = joinRun({ ...header, unrecordedSlots, membership, firstMembership }, body);
   return publishFile(index, join(index.logDirectory, logFileName(from, body.length === 0)), bytes);
 }
 

@@ -2,7 +2,7 @@
 import fs from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { InvalidOptionError, isRslError, type Logger, RslError, type Slot } from '@rsl/core';
-import { ImageReader, type OfflineState } from '@rsl/core/internal';
+import type { OfflineState } from '@rsl/core/internal';
 import {
   checkPath,
   type DecidedLog,
@@ -12,7 +12,11 @@ import {
 } from '@rsl/core/protocol';
 import { Archive, indexOf } from '../archive/archive.ts';
 import { expiredError, isDamage } from '../archive/archive-errors.ts';
-import { openArchivedSnapshot } from '../archive/archived-snapshots.ts';
+import {
+  openArchivedSnapshot,
+  readImageHeader,
+  withSnapshot,
+} from '../archive/archived-snapshots.ts';
 import { isEmptyState } from '../empty-state.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
@@ -130,9 +134,7 @@ export async function findStartOfVersion(
   let hasMigrated = false;
   for (const { open, slot } of files.filter((file) => file.slot <= through)) {
     if (start !== undefined && !hasSlotsAfter(slot, start)) return start;
-    const reader = await open();
-    const image = new ImageReader(streamContent(reader));
-    const { settings } = await image.readHeader().finally(() => reader.close());
+    const { settings } = await withSnapshot(open(), readImageHeader);
     if (settings.applicationVersion !== version) {
       if (start !== undefined) return start;
       throw migrationError(slot, settings.applicationVersion, version);
