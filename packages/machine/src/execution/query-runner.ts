@@ -72,6 +72,12 @@ export class QueryRunner {
     return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
   }
 
+  /** Runs a query of the active release at once, and returns a copy of its result. */
+  queryNow({ args, name }: Invocation): unknown {
+    const call = { name, args: copyValue(args, 'args') };
+    return this.#runQuery(call, (result) => copyValue(result, 'result'));
+  }
+
   query(bytes: Uint8Array): Uint8Array {
     return packTokensIntoScratch(this.#tokensOfResult(bytes));
   }

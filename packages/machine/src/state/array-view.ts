@@ -94,7 +94,7 @@ export class ArrayView extends ProxyView {
   #onSplice(start: number, nextLength: number): void {
     const { cell, owner } = this;
     const { length } = cell.data as unknown[];
-    owner.onChange(this, nextLength === length ? allKeys : keyList);
+    owner.onChange(this, nextLength === length ? allKeys : keyList, start);
     if (cell.number === 0) return;
     for (let n = start + 1; n <= length; n += n & -n) owner.onChange(this, -n);
   }
@@ -213,7 +213,7 @@ export class ArrayView extends ProxyView {
     const old = data[index];
     const needsUndo = this.#beginWrite(index < length ? 1 : 0, 1);
     owner.addToChecksum(index);
-    if (index >= length) owner.onChange(this, keyList);
+    if (index >= length) owner.onChange(this, keyList, length);
     if (!needsUndo) return;
     if (index >= length)
       owner.undoSteps.push(() => {

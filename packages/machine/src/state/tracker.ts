@@ -38,12 +38,22 @@ import {
   type ViewOwner,
 } from './view.ts';
 
+/** Follows the writes of a state, including those that are undone later. */
+export interface WriteListener {
+  /** Precedes the change; see `ViewOwner.onChange`. */
+  onChange(view: View, key: unknown, spliceStart: number | undefined): void;
+  /** The object of `view` is stored at `key` of `holder`. */
+  onPlaced(view: View, holder: View, key: unknown): void;
+}
+
 export class Tracker implements Transactions, ViewOwner {
   readonly saves = new OpenSaves();
   readonly undoSteps: (() => void)[] = [];
   readonly commitSteps: (() => void)[] = [];
   readonly #meter = new CallMeter();
   writeCount = 0;
+  /** Set only while the history is read. */
+  listener: WriteListener | undefined;
   readonly #readSets: ReadSets;
   #root: Cell;
   #mode: 'idle' | 'read' | 'write' = 'idle';
@@ -323,8 +333,9 @@ export class Tracker implements Transactions, ViewOwner {
     this.saves.preserve(view.cell);
   }
 
-  onChange(view: View, key: unknown): void {
+  onChange(view: View, key: unknown, spliceStart?: number): void {
     this.#readSets.onChange(view, key);
+    this.listener?.onChange(view, key, spliceStart);
   }
 
   #checkMayWrite(view: View): void {
@@ -344,8 +355,11 @@ export class Tracker implements Transactions, ViewOwner {
     this.#checkMayWrite(parent);
     this.#isReadingDrafts = true;
     try {
-      const view = this.#findView(value);
-      return this.#place(view ?? this.#keepOriginals(this.#createNew(parent, key, value)));
+      const view =
+        this.#findView(value) ?? this.#keepOriginals(this.#createNew(parent, key, value));
+      const cell = this.#place(view);
+      this.listener?.onPlaced(view, parent, key);
+      return cell;
     } finally {
       this.#isReadingDrafts = false;
     }
@@ -437,6 +451,7 @@ export class Tracker implements Transactions, ViewOwner {
       if (isObject(item)) {
         const view = this.#findView(item) ?? this.#createNew(draft, keyAt(tag, items, i), item);
         const cell = (items[i] = this.#place(view));
+        this.listener?.onPlaced(view, draft, keyAt(tag, items, i));
         if (cell.data === undefined && (view as Draft).placeCount === 1) queue.push(view as Draft);
         checksum = mix(~checksum, view.id);
       } else {

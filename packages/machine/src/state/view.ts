@@ -44,8 +44,11 @@ export interface ViewOwner {
   idOf(cell: Cell): number;
   /** Notes that the running query depends on `key`, which is a primitive, a cell or a stand-in. */
   onRead(view: View, key: unknown): void;
-  /** Wakes the watches that have read `key` or `allKeys`. Call it for each key that changes. */
-  onChange(view: View, key: unknown): void;
+  /**
+   * Wakes the watches that have read `key` or `allKeys`. Call it for each key, before the change. If
+   * the length or order of an array changes, `spliceStart` is the first index that is affected.
+   */
+  onChange(view: View, key: unknown, spliceStart?: number): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
   beginWrite(view: View, key: unknown, undoBytes?: number): void;
   /** Adds a primitive or a cell that describes the change to the checksum. */

@@ -1,0 +1,63 @@
+/** Describes each run of a handler for the history: its argument, its outcome and its changes. */
+import { throwIfLimit } from '../guards/runtime-limits.ts';
+import type { Tracker } from '../state/tracker.ts';
+import { isObject } from '../values/contents.ts';
+import { copyValue } from '../values/value-codec.ts';
+import type { CallObserver, ObservedCall } from './call-log.ts';
+import { ChangeRecorder } from './change-recorder.ts';
+import type { Path } from './stored-values.ts';
+
+type CallError = Parameters<CallObserver['onError']>[0];
+
+/** Its values are copies, except for `call.args`. */
+export interface RecordedCall {
+  readonly call: ObservedCall;
+  readonly args: unknown;
+  readonly result: unknown;
+  readonly error: CallError | undefined;
+  readonly changed: readonly Path[];
+}
+
+/** A value that cannot be copied has reached no caller either, as with the result of a timer. */
+function tryCopy(value: unknown): unknown {
+  if (!isObject(value)) return value;
+  try {
+    return copyValue(value, 'value');
+  } catch (error) {
+    throwIfLimit(error);
+    return undefined;
+  }
+}
+
+export class CallRecorder implements CallObserver {
+  /** Undefined for a state on disk. */
+  readonly changes: ChangeRecorder | undefined;
+  readonly #onCall: (recorded: RecordedCall) => void;
+  #call: ObservedCall | undefined;
+  #args: unknown;
+
+  /** `onCall` runs right after each call, in the middle of its slot. */
+  constructor(tracker: Tracker | undefined, onCall: (recorded: RecordedCall) => void) {
+    this.changes = tracker && new ChangeRecorder(tracker);
+    this.#onCall = onCall;
+  }
+
+  onStart(call: ObservedCall): void {
+    this.#call = call;
+    this.#args = tryCopy(call.args);
+  }
+
+  onResult(result: unknown): void {
+    const call = this.#call as ObservedCall;
+    const outcome = call.kind === 'migration' ? 'migrated' : 'committed';
+    const changed = this.changes?.endCall(outcome) ?? [[]];
+    this.#onCall({ call, args: this.#args, result: tryCopy(result), error: undefined, changed });
+  }
+
+  onError({ code, data, message }: CallError): void {
+    const call = this.#call as ObservedCall;
+    const changed = this.changes?.endCall('undone') ?? [];
+    const error = data === undefined ? { code, message } : { code, message, data: tryCopy(data) };
+    this.#onCall({ call, args: this.#args, result: undefined, error, changed });
+  }
+}
