@@ -264,6 +264,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     codec: [...machineBase, 'releases', 'work'],
     multicalls: [...machineBase, 'codec', 'releases'],
     execution: [...machineBase, 'codec', 'effects', 'multicalls', 'releases', 'storage', 'work'],
+    history: [...machineBase, 'define-machine.ts', 'execution'],
     testing: [
       ...machineBase,
       'codec',

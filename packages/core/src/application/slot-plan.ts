@@ -46,6 +46,13 @@ export type RejectionReason =
   | 'clocks-disagree';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
+/** The replica that has proposed a command, and the command's session with its owner, if any. */
+export interface Caller {
+  readonly member: number;
+  readonly session?: SessionId;
+  readonly user?: string;
+}
+
 /** A run: adjacent commands of one session, numbered consecutively starting at `sequence`. */
 interface Run {
   readonly session: SessionState;
@@ -145,6 +152,17 @@ export class SlotPlan implements Batch {
 
   session(i: number): SessionId | undefined {
     return this.#executesAll ? undefined : this.#runAt(this.positionOf(i))?.session.id;
+  }
+
+  callerOf(i: number): Caller {
+    const position = this.positionOf(i);
+    let end = 0;
+    const subBatch = this.#reader.subBatches.find(({ count }) => (end += count) > position);
+    const member = (subBatch as SubBatchHeader).origin;
+    const session = this.#executesAll ? undefined : this.#runAt(position)?.session;
+    if (session === undefined) return { member };
+    const { id, owner: user } = session;
+    return user === undefined ? { member, session: id } : { member, session: id, user };
   }
 
   positionOf(i: number): number {

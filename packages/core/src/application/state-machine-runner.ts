@@ -37,7 +37,7 @@ import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { OutcomeJournal, skippedSlotHash } from './outcome-journal.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
-import { SlotPlan } from './slot-plan.ts';
+import { type Caller, SlotPlan } from './slot-plan.ts';
 import { StoredState } from './stored-state.ts';
 import { TimerMonitor } from './timer-monitor.ts';
 
@@ -388,6 +388,11 @@ export class StateMachineRunner {
   /** The sub-batches (runs of commands) of the batch that was opened last. */
   get subBatches(): BatchReader['subBatches'] {
     return this.#reader.subBatches;
+  }
+
+  /** Returns who has sent command `i` of the batch that is executing. */
+  callerOf(i: number): Caller {
+    return this.#plan.callerOf(i);
   }
 
   #isSkipped(slot: Slot): boolean {

@@ -162,6 +162,17 @@ export class RunningMachine implements StateMachine {
     return this.#store ?? this.#state.read(copyOf, /* memoryBytesMax */ Infinity);
   }
 
+  /** Undefined for a state on disk. */
+  get tracker(): Tracker | undefined {
+    return this.#tracker;
+  }
+
+  /** False while the group has neither had a release nor been restored from a backup. */
+  get hasState(): boolean {
+    if (this.#active.isChosen) return true;
+    return this.#store === undefined && this.releases.stateVersion !== noState;
+  }
+
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
     const state = this.state as object;
     await editState(state, edit);
@@ -359,6 +370,10 @@ export class RunningMachine implements StateMachine {
 
   query(bytes: Uint8Array): Uint8Array {
     return this.#queries.query(bytes);
+  }
+
+  queryNow(call: Invocation): unknown {
+    return this.#queries.queryNow(call);
   }
 
   runResent(queryAt: (index: number) => ResentQuery | undefined): (() => Uint8Array)[] {

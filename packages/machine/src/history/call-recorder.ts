@@ -1,13 +1,13 @@
 /** Describes each run of a handler for the history: its argument, its outcome and its changes. */
+import type { MachineInstance } from '../define-machine.ts';
+import type { Invocation } from '../definition/definition.ts';
+import type { CallError, CallObserver, ObservedCall } from '../execution/call-log.ts';
+import type { RunningMachine } from '../execution/running-machine.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
-import type { Tracker } from '../state/tracker.ts';
 import { isObject } from '../values/contents.ts';
 import { copyValue } from '../values/value-codec.ts';
-import type { CallObserver, ObservedCall } from './call-log.ts';
 import { ChangeRecorder } from './change-recorder.ts';
 import type { Path } from './stored-values.ts';
-
-type CallError = Parameters<CallObserver['onError']>[0];
 
 /** Its values are copies, except for `call.args`. */
 export interface RecordedCall {
@@ -32,14 +32,27 @@ function tryCopy(value: unknown): unknown {
 export class CallRecorder implements CallObserver {
   /** Undefined for a state on disk. */
   readonly changes: ChangeRecorder | undefined;
+  readonly #machine: RunningMachine;
   readonly #onCall: (recorded: RecordedCall) => void;
   #call: ObservedCall | undefined;
   #args: unknown;
 
   /** `onCall` runs right after each call, in the middle of its slot. */
-  constructor(tracker: Tracker | undefined, onCall: (recorded: RecordedCall) => void) {
-    this.changes = tracker && new ChangeRecorder(tracker);
+  constructor(instance: MachineInstance, onCall: (recorded: RecordedCall) => void) {
+    const machine = (this.#machine = instance as RunningMachine);
+    this.changes = machine.tracker && new ChangeRecorder(machine.tracker);
     this.#onCall = onCall;
+    machine.calls.observer = this;
+  }
+
+  /** False until the group's first release has created the state. */
+  get hasState(): boolean {
+    return this.#machine.hasState;
+  }
+
+  /** Runs a query of the active release at once. */
+  query(call: Invocation): unknown {
+    return this.#machine.queryNow(call);
   }
 
   onStart(call: ObservedCall): void {

@@ -9,7 +9,7 @@ import { isObject } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { CellHolders, pathLengthMax } from './cell-holders.ts';
 import { withoutCovered } from './covered-paths.ts';
-import { absent, copyItem, itemAt, type Path } from './stored-values.ts';
+import { absent, copyItem, findPaths, itemAt, type Path } from './stored-values.ts';
 
 /** In place of a key: all of a cell. */
 const whole = Symbol('whole');
@@ -122,6 +122,11 @@ export class ChangeRecorder implements WriteListener {
     if (listed.has(ancestor)) return true;
     listed.add(written);
     return false;
+  }
+
+  /** Returns the existing paths whose keys read as `texts`, such as 42 and "42". */
+  find(texts: readonly string[]): Path[] {
+    return findPaths(this.#tracker.root, texts);
   }
 
   has(path: Path): boolean {

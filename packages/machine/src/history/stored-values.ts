@@ -30,6 +30,20 @@ export function itemAt(holder: unknown, key: unknown): unknown {
   return exists ? (data as Fields)[key as string] : absent;
 }
 
+/** Returns the paths under `item` that exist, and whose keys read as `texts`. */
+export function findPaths(item: unknown, [text, ...rest]: readonly string[]): Path[] {
+  if (text === undefined) return item === absent ? [] : [[]];
+  if (!(item instanceof Cell)) return [];
+  const others = [Number(text), true, false, null, undefined];
+  const bigint = /^-?\d+$/.test(text) ? [BigInt(text)] : [];
+  let keys: unknown[] = [text];
+  if (item.data instanceof Table) keys = [text, ...others, ...bigint];
+  else if (item.tag === tags.array) keys = [Number(text)];
+  return keys
+    .filter((key) => String(key) === text)
+    .flatMap((key) => findPaths(itemAt(item, key), rest).map((path) => [key, ...path]));
+}
+
 /** Returns a deep copy, which keeps shared objects and cycles, or `tooLarge`. */
 export function copyItem(item: unknown, itemsMax = Infinity): unknown {
   if (!(item instanceof Cell)) return item;

@@ -2,8 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ApplicationError } from '@rsl/core';
 import { describe, expect, test } from 'vitest';
 import { defineMachine } from '../../src/index.ts';
-import { definitionOf, withCopies } from '../../src/internal.ts';
-import { absent } from '../../src/history/stored-values.ts';
+import { absent, CallRecorder, definitionOf, withCopies } from '../../src/internal.ts';
 
 type Any = any;
 
@@ -162,7 +161,7 @@ function start(state: () => object, migrate: (state: Any) => void = () => {}) {
     },
   };
   const record = () => {
-    group.changes = group.machine.recordCalls((call: Any) => calls.push(call)).changes;
+    group.changes = new CallRecorder(group.machine, (call) => calls.push(call)).changes;
   };
   record();
   return group;
