@@ -10,6 +10,7 @@ import { exitCodeOf, formatFailure } from './common/failure.ts';
 import { printJson, printToStderr, setJsonOutput, setProgramName } from './common/output.ts';
 import { type RemoteFlags, remoteCommand, withAnyNode } from './common/remote.ts';
 import { addDoctorCommand, type DoctorExtension } from './doctor/doctor-command.ts';
+import { addHistoryCommand } from './history/history-command.ts';
 import { addInspectCommands } from './inspect/inspect-command.ts';
 import { addLeaderCommands } from './leader/leader-command.ts';
 import { addMembersCommands } from './members/members-command.ts';
@@ -55,6 +56,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
   addUnblockCommand(root);
   addSnapshotCommands(root);
   addOfflineCommands(root, options.machine);
+  if (options.machine === undefined) addHistoryCommand(root);
   addInspectCommands(root, options.machine);
   addDoctorCommand(root, options.doctor);
   remoteCommand(root, 'reset-time')

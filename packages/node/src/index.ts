@@ -46,6 +46,7 @@ export type {
   HistoryOptions,
   StatePath,
 } from './history/api.ts';
+export { readHistory } from './history/read-history.ts';
 export type { HostOptions, RslHost } from './host/api.ts';
 export { startHost } from './host/start-host.ts';
 export { withReleases } from '@rsl/releases';

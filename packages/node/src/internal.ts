@@ -14,6 +14,8 @@ export { checkNoLaterSlots } from './storage/check-backup.ts';
 export { checkHostDirectory } from './storage/check-directory.ts';
 export { checkLoadable } from './storage/check-loadable.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
+export type { HistoryReader } from './history/history-reader.ts';
+export { openHistory } from './history/read-history.ts';
 export { openHost } from './host/start-host.ts';
 export { assembleNode } from './startup/start-node.ts';
 export { readLocation } from './storage/log-location.ts';

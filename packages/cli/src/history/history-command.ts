@@ -59,7 +59,7 @@ function rethrowWithFlags(error: unknown): never {
   const flagOf = (option: string): string => `--${flagsByOption[option] ?? option}`;
   error.message = error.message
     .replace(error.option, flagOf)
-    .replace(/`(archive|dataDir|machine|sinceMs)`/g, (_, option: string) => flagOf(option));
+    .replace(/`(archive|dataDir|machine)`/g, (_, option: string) => flagOf(option));
   throw error;
 }
 
@@ -84,7 +84,7 @@ async function runHistory(flags: HistoryFlags): Promise<void> {
     data === undefined
       ? printHistory(options, {}, flags, output)
       : withLogReader(logPathOf({ data }), async (reader) => {
-          const log = await reader.openDecidedLog(logOptionsOf({ ...flags, data }));
+          const log = await reader.openDecidedLog(logOptionsOf({ ...flags, data, skipSlot: [] }));
           return printHistory(options, { log }, flags, output);
         });
   try {

@@ -51,6 +51,7 @@ export function createPathFilter(
       previous = copyValues();
       if (isDeepStrictEqual(before, previous)) return undefined;
     } else previous = undefined;
+    isLarge &&= matches.every(({ length }) => length > texts.length);
     const values: unknown[] = isLarge ? [tooLarge] : copyValues(shownItemsMax);
     isLarge = values.includes(tooLarge);
     if (!isLarge) previous = values;

@@ -14,6 +14,7 @@ import { type JournalOptions, OutcomeJournal } from './outcome-journal.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
+import type { Caller } from './slot-plan.ts';
 import { type OpenedPosition, openPosition, StoredState } from './stored-state.ts';
 
 /**
@@ -99,6 +100,11 @@ export class OfflineState {
   /** The group's settings after the last executed slot. */
   get settings(): GroupSettings {
     return this.#runner.settings;
+  }
+
+  /** Returns who has sent command `i` of the batch. Call it only while that batch executes. */
+  callerOf(i: number): Caller {
+    return this.#runner.callerOf(i);
   }
 
   /** The number of executed slots whose outcomes have matched their record. */

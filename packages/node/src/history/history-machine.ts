@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, isRslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { definitionOf } from '@rsl/machine/internal';
 import { loadStoredMachine, withReadOnlyCopies } from '@rsl/releases/internal';
@@ -21,16 +21,41 @@ export const byteLevelAdvice =
   '`executed()` on a node';
 
 /** Returns the folder of the releases that may run, if any. */
-export function releasesOf({ releases }: HistoryOptions, { directory }: HistorySource) {
-  if (releases === undefined) return directory && join(directory, 'releases');
-  if (basename(resolve(releases)) === 'releases') return resolve(releases);
-  const advice = 'pass the folder `releases` of an archive or of a data directory';
-  throw new InvalidOptionError('releases', `${releases} has another name; ${advice}`);
+export const releasesOf = ({ releases }: HistoryOptions, { directory }: HistorySource) =>
+  releases ?? (directory && join(directory, 'releases'));
+
+/** Replaces the advice of RSL_RELEASE_MISSING, which is meant for a member. */
+export function explainMissingRelease(
+  error: unknown,
+  options: HistoryOptions,
+  source: HistorySource,
+): void {
+  if (!isRslError(error, 'RSL_RELEASE_MISSING')) return;
+  const id = /needs release (\w+)/.exec(error.message)?.[1];
+  const releases = releasesOf(options, source);
+  if (id === undefined) return;
+  error.message =
+    releases === undefined
+      ? `the history needs release ${id}, which is not the given machine; pass \`releases\` too`
+      : `${join(releases, `${id}.json`)} is missing or corrupt, but the history needs that ` +
+        'release; copy the file from a member, or from another copy of the archive';
 }
 
-async function loadMachine(options: HistoryOptions, source: HistorySource): Promise<Machine> {
+/** Returns a directory whose `releases` is the given folder, whatever that is named. */
+function parentOf(releases: string, getScratch: () => string): string {
+  const path = resolve(releases);
+  if (basename(path) === 'releases') return dirname(path);
+  fs.symlinkSync(path, join(getScratch(), 'releases'), 'junction');
+  return getScratch();
+}
+
+async function loadMachine(
+  options: HistoryOptions,
+  source: HistorySource,
+  getScratch: () => string,
+): Promise<Machine> {
   const releases = releasesOf(options, source);
-  const parent = releases && dirname(releases);
+  const parent = releases && parentOf(releases, getScratch);
   if (options.machine !== undefined) return withReadOnlyCopies(options.machine, parent);
   const stored = parent === undefined ? undefined : await loadStoredMachine(parent);
   if (stored !== undefined) return stored;
@@ -49,21 +74,24 @@ export async function createMachine(
   options: HistoryOptions,
   source: HistorySource,
 ): Promise<HistoryMachine> {
-  const machine = await loadMachine(options, source);
-  const { store } = options;
-  if (typeof definitionOf(machine).state === 'function')
-    return { instance: machine.create(), deleteFiles: () => {} };
-  if (store === undefined) {
+  let scratch: string | undefined;
+  const getScratch = (): string =>
+    (scratch ??= withStorageErrors(`create a folder in ${tmpdir()} (TMPDIR)`, () =>
+      fs.mkdtempSync(join(tmpdir(), 'rsl-history-')),
+    ));
+  const deleteFiles = (): void => {
+    if (scratch !== undefined) fs.rmSync(scratch, { recursive: true, force: true });
+  };
+  try {
+    const machine = await loadMachine(options, source, getScratch);
+    const { store } = options;
+    if (typeof definitionOf(machine).state === 'function')
+      return { instance: machine.create(), deleteFiles };
+    if (store !== undefined)
+      return { instance: machine.create({ store: () => store(getScratch()) }), deleteFiles };
     const example = "(directory) => new SqliteStore(join(directory, 'state.sqlite'))";
     const advice = `pass --store sqlite to \`rsl history\`, or ${example} to readHistory`;
     throw new InvalidOptionError('store', `required, because the state is on disk; ${advice}`);
-  }
-  const directory = withStorageErrors(`create a folder in ${tmpdir()} (TMPDIR)`, () =>
-    fs.mkdtempSync(join(tmpdir(), 'rsl-history-')),
-  );
-  const deleteFiles = (): void => fs.rmSync(directory, { recursive: true, force: true });
-  try {
-    return { instance: machine.create({ store: () => store(directory) }), deleteFiles };
   } catch (error) {
     deleteFiles();
     throw error;

@@ -5,7 +5,7 @@ import { InvalidOptionError, isRslError, RslError, type Slot } from '@rsl/core';
 import { absent, type ChangeRecorder, createCallProxy } from '@rsl/machine/internal';
 import type { Archive } from '@rsl/snapshot/archive';
 import type { History, HistoryEntry, HistoryOptions, StatePath } from './api.ts';
-import { releasesOf } from './history-machine.ts';
+import { explainMissingRelease, releasesOf } from './history-machine.ts';
 import {
   expiredError,
   findOldestSlot,
@@ -66,7 +66,7 @@ export class HistoryReader implements History {
   async #startWithRoot(): Promise<void> {
     const { sinceMs, untilMs } = this.#options;
     const { log } = this.#source;
-    this.#slot = await findStartSlot(this.#source, this.#options);
+    this.#slot = Math.min(await findStartSlot(this.#source, this.#options), log.decidedThrough);
     const replay = await this.#openReplay();
     const { replayer } = replay;
     const hasEarlierSlots = replayer.slot > (log.membership?.initialState?.slot ?? 0);
@@ -173,6 +173,7 @@ export class HistoryReader implements History {
   async #awaitRelease(error: unknown, replay: RecordedReplay): Promise<void> {
     const { follow, releases } = this.#options;
     this.#failure = { error };
+    explainMissingRelease(error, this.#options, this.#source);
     if (!isRslError(error, 'RSL_RELEASE_MISSING') || follow !== true || releases === undefined)
       throw error;
     for (let ms = 0; this.#listReleases() === this.#releaseNames; ms += pollMs) {

@@ -3,7 +3,7 @@ import type { Slot } from '@rsl/core';
 import { CallRecorder, type ChangeRecorder, type RecordedCall } from '@rsl/machine/internal';
 import { openReplay, type OpenReplayOptions, type Replayer } from '@rsl/snapshot/offline';
 import type { HistoryCall, HistoryOptions, StatePath } from './api.ts';
-import { createMachine, type HistoryMachine } from './history-machine.ts';
+import { createMachine, explainMissingRelease, type HistoryMachine } from './history-machine.ts';
 import type { HistorySource } from './history-source.ts';
 
 /** Gets each call right after it has run, and returns what the history lists for it, if anything. */
@@ -53,6 +53,7 @@ export class RecordedReplay {
     } catch (error) {
       await replayer?.close().catch(() => {});
       machine.deleteFiles();
+      explainMissingRelease(error, options, source);
       throw error;
     }
   }
