@@ -93,6 +93,7 @@ export class OfflineState {
       skippedOffline,
       stored,
       journal,
+      limits: { ...defaultLimits, streamBytesMax: 0 }, // No stream reads the executed slots.
     });
     return new OfflineState(machine, runner, expected, skippedOffline);
   }
