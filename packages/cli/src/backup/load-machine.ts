@@ -40,19 +40,26 @@ export async function loadMachine(
     if (stored === undefined) throw await code.noCodeError();
     return instantiate(stored);
   }
+  const exported = await importMachine(path);
+  if (has(exported.machine, 'execute')) return exported.machine as StateMachine;
+  const given = exported.machine as Machine;
+  const withStored = () => (directory ? withReleases(given, directory) : withReadOnlyCopies(given));
+  const machine = await (useMachine === true ? withOwnCodeOnly(given) : withStored());
+  return instantiate(machine, exported.store);
+}
+
+const has = (value: unknown, method: string): boolean =>
+  typeof Reflect.get(Object(value), method) === 'function';
+
+/** Returns the only machine that a module exports, of either kind, and the module's `store`. */
+export async function importMachine(path: string) {
   const exports: Record<string, unknown> = await import(pathToFileURL(resolve(path)).href);
-  const has = (value: unknown, method: string): boolean =>
-    typeof Reflect.get(Object(value), method) === 'function';
   const found = [...new Set(Object.values(exports))].filter(
     (value) => typeof value === 'object' && (has(value, 'create') || has(value, 'execute')),
   );
   if (found.length !== 1)
     throw new InvalidOptionError('--machine', `${path} exports ${found.length} machines, not 1`);
-  if (has(found[0], 'execute')) return found[0] as StateMachine;
-  const given = found[0] as Machine;
-  const withStored = () => (directory ? withReleases(given, directory) : withReadOnlyCopies(given));
-  const machine = await (useMachine === true ? withOwnCodeOnly(given) : withStored());
-  return instantiate(machine, exports['store'] as CreateStore | undefined);
+  return { machine: found[0], store: exports['store'] as CreateStore | undefined };
 }
 
 /** Returns a directory whose `releases` is the folder `releases`, whatever that is named. */

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { rsl } from '@rsl/fixtures/cli/run.ts';
 import { TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { type History, type HistoryEntry, readHistory } from '@rsl/node';
 import { type ArchivedSlot, openArchiveWriter } from '@rsl/snapshot/archive';
@@ -81,7 +82,11 @@ async function startArchive({ dataDir, folder }: TestApp) {
   return {
     options: { archive, releases: join(archive, 'releases') },
     append: (through = Infinity, change = (slot: ArchivedSlot) => slot) =>
-      writer.append({ ...identity, membership: log.membership!, slots: slots.slice(0, through).map(change) }),
+      writer.append({
+        ...identity,
+        membership: log.membership!,
+        slots: slots.slice(0, through).map(change),
+      }),
     async addReleases(names: readonly string[]) {
       for (const name of names) {
         const text = fs.readFileSync(join(dataDir, 'releases', name), 'utf8');
@@ -125,7 +130,10 @@ test("lists and searches the calls in a stopped node's log", async () => {
   expect(calls[1]).toMatchObject({ args: { id: 42 }, result: { units: 1 }, caller: { member: 1 } });
   expect(calls[3]?.error).toEqual({ code: 'negative', message: 'no refunds', data: { units: -1 } });
   expect(calls[6]?.caller).toEqual({ member: 1, session: calls[7]?.args });
-  expect([history.get(['tenants', 42]), history.has(['tenants', 1])]).toEqual([{ units: 30 }, false]);
+  expect([history.get(['tenants', 42]), history.has(['tenants', 1])]).toEqual([
+    { units: 30 },
+    false,
+  ]);
   expect(await (history.queries as any).size()).toBe(3);
   expect(history.unverifiedSlots).toBe(0);
   await history.close();
@@ -193,7 +201,7 @@ test('follows an archive through a deploy, and refuses what it cannot list', asy
   expect([first?.calls, others]).toMatchObject([[{ kind: 'snapshot', changed: [[]] }], []]);
   expect(latest.get([])).toEqual(history.get([]));
 
-  const main = new URL('../../src/main.ts', import.meta.url).pathname;
+  const main = join(packagePath('rsl'), 'dist/production/main.js');
   const flags = ['--archive', options.archive, '--releases', options.releases, '--follow'];
   const child = spawn(process.execPath, [main, 'history', ...flags]);
   onTestFinished(() => void child.kill());
@@ -220,7 +228,9 @@ test('yields no slot that differs from its record', async () => {
 test('gives calls and outcomes, but no paths, for a state on disk', async () => {
   const app = new TestApp();
   const { dataDir } = app;
-  const node: any = await app.startMachine(storedCounter as any, { store: () => store(app.folder) });
+  const node: any = await app.startMachine(storedCounter as any, {
+    store: () => store(app.folder),
+  });
   await node.commands.add();
   await node.close();
   const options = { dataDir, machine: storedCounter };

@@ -140,7 +140,8 @@ export class CellHolders {
         if (at.cell === cell && at.waiting === 0) paths.exact.push(path);
         else if (isLast || at.waiting > 0 || at.children.some(({ key }) => isObject(key)))
           paths.coarse.push(path);
-        else for (const { child, key } of at.children) next.push({ at: child, path: [...path, key] });
+        else
+          for (const { child, key } of at.children) next.push({ at: child, path: [...path, key] });
       }
       level = next;
     }

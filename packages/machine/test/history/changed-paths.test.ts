@@ -199,36 +199,40 @@ function toTree(value: Any, depth: number): Any {
 
 const seedCount = 120 * Number(process.env['RSL_PROPERTY_RUNS'] ?? 1);
 
-test.each([false, true])('a mirror equals the state after every slot; cycles: %s', async (allowsCycles) => {
-  const depth = allowsCycles ? 5 : 12;
-  for (let seed = 0; seed < seedCount; seed += 1) {
-    const random = randomOf(seed);
-    const nextArgs = () => ({ allowsCycles, seed: random(2 ** 30) });
-    const migrationArgs = nextArgs();
-    const group = start(
-      () => ({ a: new Map(), b: [{}], c: { a: new Set() } }),
-      (state) => mutate(state, migrationArgs),
-    );
-    const mirror = { root: undefined };
-    for (let slot = 1; slot <= 30; slot += 1) {
-      if (random(12) === 0 && slot > 1) await group.reload();
-      const invocations = Array.from({ length: 1 + random(3) }, () => ({
-        name: 'mutate',
-        args: nextArgs(),
-      }));
-      for (const { changed, error } of group.execute(invocations, { 1: 'v1', 20: 'v2' }[slot])) {
-        if (error !== undefined && error.code !== 'UNDO' && slot !== 20) throw Error(error.message);
-        for (const path of changed.filter(({ length }: Any) => length <= depth)) {
-          const value = group.changes.copy(path);
-          applyChange(mirror, path, toTree(value, depth - path.length));
+test.each([false, true])(
+  'a mirror equals the state after every slot; cycles: %s',
+  async (allowsCycles) => {
+    const depth = allowsCycles ? 5 : 12;
+    for (let seed = 0; seed < seedCount; seed += 1) {
+      const random = randomOf(seed);
+      const nextArgs = () => ({ allowsCycles, seed: random(2 ** 30) });
+      const migrationArgs = nextArgs();
+      const group = start(
+        () => ({ a: new Map(), b: [{}], c: { a: new Set() } }),
+        (state) => mutate(state, migrationArgs),
+      );
+      const mirror = { root: undefined };
+      for (let slot = 1; slot <= 30; slot += 1) {
+        if (random(12) === 0 && slot > 1) await group.reload();
+        const invocations = Array.from({ length: 1 + random(3) }, () => ({
+          name: 'mutate',
+          args: nextArgs(),
+        }));
+        for (const { changed, error } of group.execute(invocations, { 1: 'v1', 20: 'v2' }[slot])) {
+          if (error !== undefined && error.code !== 'UNDO' && slot !== 20)
+            throw Error(error.message);
+          for (const path of changed.filter(({ length }: Any) => length <= depth)) {
+            const value = group.changes.copy(path);
+            applyChange(mirror, path, toTree(value, depth - path.length));
+          }
         }
+        const expected = toTree(group.machine.state, depth);
+        if (!isDeepStrictEqual(mirror.root, expected))
+          expect(mirror.root, `seed ${seed}, slot ${slot}`).toStrictEqual(expected);
       }
-      const expected = toTree(group.machine.state, depth);
-      if (!isDeepStrictEqual(mirror.root, expected))
-        expect(mirror.root, `seed ${seed}, slot ${slot}`).toStrictEqual(expected);
     }
-  }
-});
+  },
+);
 
 describe('the listed paths', () => {
   const rows = () => ({ rows: new Map([1, 2].map((id) => [id, { n: 0 }])), list: [] as Any[] });

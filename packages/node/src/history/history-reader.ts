@@ -121,7 +121,9 @@ export class HistoryReader implements History {
           const last =
             untilMs === undefined ? undefined : await findSlotBefore(log, replayer, untilMs);
           try {
-            for await (const _ of this.#hasEnded ? [] : replayer.steps(last ?? log.decidedThrough)) {
+            for await (const _ of this.#hasEnded
+              ? []
+              : replayer.steps(last ?? log.decidedThrough)) {
               const entry = this.#takeEntry(replay);
               if (entry !== undefined) yield entry;
               if (this.#hasEnded) return;

@@ -29,7 +29,8 @@ export async function openSource(
   if (isHost && group === undefined)
     throw new InvalidOptionError('group', `required, because ${dataDir} belongs to a host`);
   const directory = isHost ? groupDirectoryOf(dataDir, group as string) : dataDir;
-  const log = givenLog ?? (await openDecidedLog(findLog(dataDir), isHost ? { group: group as string } : {}));
+  const log =
+    givenLog ?? (await openDecidedLog(findLog(dataDir), isHost ? { group: group as string } : {}));
   const snapshots = join(directory, 'snapshots');
   return { log, directory, ...(existsSync(snapshots) && { snapshots }) };
 }

@@ -78,7 +78,11 @@ function checkOptions(options: HistoryOptions): void {
   refuseIf(typeof follow !== 'boolean', 'follow', 'expected a boolean');
   refuseIf(follow && dataDir !== undefined, 'follow', 'needs `archive`, not `dataDir`');
   refuseIf(typeof (after ?? '') !== 'string', 'after', 'expected the position of an entry');
-  refuseIf(signal !== undefined && typeof signal?.aborted !== 'boolean', 'signal', 'expected an AbortSignal');
+  refuseIf(
+    signal !== undefined && typeof signal?.aborted !== 'boolean',
+    'signal',
+    'expected an AbortSignal',
+  );
   refuseIf(store !== undefined && typeof store !== 'function', 'store', 'expected a function');
   const isDefined = machine === undefined || Reflect.has(Object(machine), 'definition');
   refuseIf(!isDefined, 'machine', `expected the result of defineMachine. ${byteLevelAdvice}`);
