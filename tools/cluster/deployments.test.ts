@@ -72,8 +72,8 @@ test("accepts the archiver's commands and settings", async () => {
   const start = /^ExecStart=.*/m.exec(unit)?.[0].replace('/etc/rsl', deployPath('systemd'));
   expect(await accept(argumentsIn(start))).toBe('backup');
 
-  const [, statefulSet] = parseAllDocuments(readDeployFile('kubernetes/archiver.yaml'));
-  const [{ args, env }] = statefulSet!.toJS().spec.template.spec.containers;
+  const statefulSet = parseAllDocuments(readDeployFile('kubernetes/archiver.yaml'))[1]?.toJS();
+  const [{ args, env }] = statefulSet.spec.template.spec.containers;
   const variables = (env as { name: string; value: string }[]).map((one) => [one.name, one.value]);
   expect(await accept(args, Object.fromEntries(variables))).toBe('backup');
 });

@@ -1,4 +1,5 @@
 /** Runs an archiver in the test's process, and compares its archive with the group. */
+import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { patiently, type TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import type { RslNode } from '@rsl/node';
@@ -15,7 +16,8 @@ export const eventually = { timeout: patiently.timeoutMs };
 /** Replays with nothing but the archive's own copies of the code. */
 export async function replayArchive(log: Archive, options: { startThrough?: number } = {}) {
   const machine = await loadStoredMachine(dirname(log.releasesDirectory));
-  return replay({ stateMachine: machine!.create(), log, ...options });
+  assert(machine, 'the archive has no release');
+  return replay({ stateMachine: machine.create(), log, ...options });
 }
 
 export function startArchiver(group: TestGroup, ids: readonly number[], name = 'default') {

@@ -8,7 +8,7 @@ import type { ArchiveWriter, SlotRun } from '@rsl/snapshot/archive';
 import { describeRetainedLog, DowntimeMargin } from './downtime-margin.ts';
 import { isArchiveFull, type Reporter } from './reporter.ts';
 import { SnapshotCopier } from './snapshot-copier.ts';
-import { type Source, SourceError } from './source.ts';
+import { type LogStatus, type Source, SourceError } from './source.ts';
 import type { Candidate, SourceFinder } from './source-finder.ts';
 
 export interface ArchiverOptions {
@@ -24,6 +24,8 @@ export interface ArchiverOptions {
 const passIntervalMs = 1_000;
 /** Longer, because each attempt makes the member read and send its slots again. */
 const fullDiskIntervalMs = 5_000;
+/** If its member takes longer to answer, the archiver asks all members. */
+const statusMsMax = 2_000;
 /** How often an archiver that copies from the leader looks for another member. */
 const searchIntervalMs = 10_000;
 /** A check reads the archive's copies, so it is repeated sooner only if the releases change. */
@@ -129,7 +131,7 @@ export class Archiver {
     if (this.#nextSource !== undefined) this.#setSource(this.#nextSource);
     this.#nextSource = undefined;
     const [source, slot] = [this.#source, writer.lastSlot + 1];
-    const status = await source?.status().catch(() => undefined);
+    const status = source && (await statusUnlessSlow(source));
     if (source && status && finder.hasSlot({ source, status }, slot)) return { source, status };
     this.#stop.signal.throwIfAborted();
     const found = await finder.find(slot);
@@ -196,8 +198,8 @@ export class Archiver {
     await writer.continueFromSnapshot();
     if (next === 1) return;
     reporter.warn(
-      `RSL_LOG_TRUNCATED: no reachable member has slot ${next} any more, so the archive has a gap ` +
-        `through slot ${writer.lastSlot}, and continues from a snapshot. To allow a longer ` +
+      `RSL_LOG_TRUNCATED: no reachable member has slot ${next} any more, so the archive has a ` +
+        `gap through slot ${writer.lastSlot}, and continues from a snapshot. To allow a longer ` +
         'downtime, raise retainSlots and retainBytes on the members',
     );
   }
@@ -224,6 +226,17 @@ export class Archiver {
     await writer.append({ ...(runs.at(-1) as SlotRun), slots: runs.flatMap(({ slots }) => slots) });
     this.#margin.add(count, bytes);
   }
+}
+
+/** Resolves with undefined if the member fails or is slow, long before the call would time out. */
+function statusUnlessSlow(source: Source): Promise<LogStatus | undefined> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(undefined), statusMsMax);
+    void source
+      .status()
+      .then(resolve, () => resolve(undefined))
+      .finally(() => clearTimeout(timer));
+  });
 }
 
 const rolledBackError = (through: Slot, lastSlot: Slot): RslError =>

@@ -40,7 +40,11 @@ export async function follow(flags: FollowFlags, signal: AbortSignal): Promise<v
     const opened = await openWhenReady(flags, reporter, signal);
     if (opened === undefined) return;
     const archiver = new Archiver({ ...opened, keepMs: flags.keep, onComplete, reporter, signal });
-    await archiver.run().finally(() => opened.writer.close());
+    try {
+      await archiver.run();
+    } finally {
+      await opened.writer.close();
+    }
   } finally {
     server?.close().closeAllConnections();
   }

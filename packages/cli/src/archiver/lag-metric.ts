@@ -7,7 +7,7 @@ import type { HostPort } from '@rsl/transport-tcp';
 const connectionsMax = 16;
 const name = 'rsl_archive_lag_seconds';
 
-/** `completeAtMs` returns when the archive was last complete, or undefined before the first time. */
+/** `completeAtMs` returns when the archive was last complete, or undefined if it never was. */
 export async function serveLagMetric(
   listen: HostPort,
   completeAtMs: () => number | undefined,

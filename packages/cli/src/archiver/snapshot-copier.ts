@@ -2,7 +2,8 @@
  * Decides when the archive gets a snapshot, and copies it on a connection of its own, so that the
  * slots keep arriving meanwhile.
  */
-import type { Slot } from '@rsl/core';
+import { isRslError, type Slot } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { AdminConnection } from '@rsl/node';
 import type { ArchiveWriter } from '@rsl/snapshot/archive';
 import { formatBytes } from '../common/format.ts';
@@ -22,6 +23,7 @@ export class SnapshotCopier {
   readonly #signal: AbortSignal;
   #running: Promise<void> | undefined;
   #retryAtMs = 0;
+  #corrupt: { readonly member: number; readonly slot: Slot } | undefined;
   #forcedAtMs = -Infinity;
   /** The source's newest snapshot, and when it was first seen, which is about when it was saved. */
   #stored = { slot: 0, seenAtMs: 0 };
@@ -57,7 +59,13 @@ export class SnapshotCopier {
       .finally(() => (this.#running = undefined));
   }
 
-  #findDue({ status: { snapshot } }: Candidate, nowMs: number): 'new' | 'stored' | undefined {
+  #usableSnapshotOf({ source, status: { snapshot } }: Candidate): SnapshotMeta | undefined {
+    const isCorrupt = this.#corrupt?.member === source.id && this.#corrupt.slot === snapshot?.slot;
+    return isCorrupt ? undefined : snapshot;
+  }
+
+  #findDue(from: Candidate, nowMs: number): 'new' | 'stored' | undefined {
+    const snapshot = this.#usableSnapshotOf(from);
     const { lastSlot, lastSnapshot, logBytesSinceSnapshot } = this.#writer;
     const copiedSlot = lastSnapshot?.meta.slot ?? 0;
     if (lastSlot <= copiedSlot) return undefined;
@@ -76,7 +84,8 @@ export class SnapshotCopier {
   async require(from: Candidate, slotMin: Slot): Promise<void> {
     await this.#running;
     if ((this.#writer.lastSnapshot?.meta.slot ?? -1) >= slotMin) return;
-    await this.#copy(from, (from.status.snapshot?.slot ?? -1) >= slotMin ? 'stored' : 'new');
+    const storedSlot = this.#usableSnapshotOf(from)?.slot ?? -1;
+    await this.#copy(from, storedSlot >= slotMin ? 'stored' : 'new');
   }
 
   async #copy({ source }: Candidate, kind: 'new' | 'stored'): Promise<void> {
@@ -89,7 +98,11 @@ export class SnapshotCopier {
       const meta = await this.#open(node, kind).catch(rejectAsSource);
       const savedAtMs = meta.slot === this.#stored.slot ? this.#stored.seenAtMs : Date.now();
       const read = (offset: number): Promise<Uint8Array> =>
-        node.call('snapshot.read', { offset }, pollOptions).catch(rejectAsSource);
+        node.call('snapshot.read', { offset }, pollOptions).catch((error: unknown) => {
+          if (isRslError(error, 'RSL_SNAPSHOT_CORRUPT'))
+            this.#corrupt = { member: source.id, slot: meta.slot };
+          return rejectAsSource(error);
+        });
       await this.#writer.addSnapshot({ meta, read, signal });
       this.#savedAtMs = kind === 'new' ? Date.now() : savedAtMs;
       this.#reporter.say(`copied the snapshot of slot ${meta.slot} (${formatBytes(meta.bytes)})`);

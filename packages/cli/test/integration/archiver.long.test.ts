@@ -70,10 +70,7 @@ test('takes truncated slots from another member, and otherwise reports a gap', a
   const { log, output } = await run();
   expect(output).toMatch(/RSL_LOG_TRUNCATED.* has a gap/);
   await expect(expectAllVerified(log)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
-  expect(await replayArchive(log)).toHaveProperty(
-    'slot',
-    log.decidedThrough,
-  );
+  expect(await replayArchive(log)).toHaveProperty('slot', log.decidedThrough);
 });
 
 test('reports a full disk and a group without a majority, and then goes on', async () => {

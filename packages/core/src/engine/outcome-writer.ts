@@ -7,7 +7,7 @@
  * second write to every command. A crash can therefore leave the last slots unrecorded. A normal
  * close records them all.
  *
- * A running log cannot return these records, so their checksums also stay in memory for an archiver.
+ * A running log cannot return these records, so they also stay in memory, for an archiver.
  */
 import type { Application } from '../boundary.ts';
 import {

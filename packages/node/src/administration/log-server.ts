@@ -1,6 +1,6 @@
 /**
- * Serves an archiver: the executed slots, and the copies of the releases that execute them. It keeps
- * nothing for a client between requests, so a stalled archiver holds back neither log nor memory.
+ * Serves an archiver: the executed slots, and the copies of the releases that execute them. It
+ * keeps nothing for a client between requests, so a stalled archiver holds back no log.
  */
 import fs from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { checkInteger } from '@rsl/core/protocol';
 import { encodeSlotRun } from '@rsl/snapshot/archive';
 import type { OperationContext } from './operations.ts';
 
-/** Half of a client's frame. A single slot or release may be larger, and then takes several parts. */
+/** Half of a client's frame. A larger slot or release takes several parts. */
 const partBytesMax = 4 * 1024 * 1024;
 /** These keep a run of slots within one part, and the time to encode it within a few ms. */
 const runBytesMax = 2 * 1024 * 1024;
