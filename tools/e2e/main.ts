@@ -5,6 +5,7 @@ import { exitWithUsageError } from './suite.ts';
 const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
   torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
   faults: ['faults/main.ts', 'no write is lost in a failover, restart, migration, and so on'],
+  archive: ['archive/main.ts', 'a group is restored from a copy of its archive on an S3 server'],
   bullmq: ['bullmq/faults.ts', 'no acknowledged BullMQ job is lost when the leader fails'],
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
   'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from released commits, and back'],
