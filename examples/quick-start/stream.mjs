@@ -9,7 +9,8 @@ const [first, second, third] = await startLocalGroup({ machine: stock });
 const view = { deliveries: [], slot: 0 };
 async function followUntil(node, lastItem) {
   for await (const { slot, commands } of node.executed({ from: view.slot + 1 })) {
-    for (const { name, args } of commands) if (name === 'add') view.deliveries.push(args.item);
+    for (const { name, args, error } of commands)
+      if (name === 'add' && error === undefined) view.deliveries.push(args.item);
     view.slot = slot;
     if (view.deliveries.includes(lastItem)) return;
   }

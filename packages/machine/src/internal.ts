@@ -47,3 +47,5 @@ export {
   versionOf,
   withUncopied,
 } from './releases/release-copies.ts';
+export { UndoingMachine } from './undo/undoing-machine.ts';
+export type { CallDifference } from './undo/recorded-call.ts';

@@ -24,6 +24,7 @@ import type {
   Commands,
   CreateMachineOptions,
   EffectsOf,
+  ExecutedCall,
   Invocation,
   Machine,
   Queries,
@@ -307,7 +308,9 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   /** Opens a session, which lasts until it is closed or this node stops. */
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */
-  executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
+  executed(
+    options?: ExecutedStreamOptions,
+  ): AsyncIterable<ExecutedSlot<M extends Machine ? ExecutedCall : CommandOf<M>>>;
   /**
    * Transfers leadership to `to`, or to any other voter if `to` is omitted; see
    * `Replica.transferLeadership`.

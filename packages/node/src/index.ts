@@ -80,6 +80,7 @@ export type {
   CommandCalls,
   Effect,
   Effects,
+  ExecutedCall,
   FailingEffect,
   FailingEffects,
   LiftedBlock,

@@ -36,8 +36,8 @@ export interface CallError {
 /** Each `onStart` is followed by `onResult` or `onError`, unless the slot itself fails. */
 export interface CallObserver {
   onStart(call: ObservedCall): void;
-  /** Follows the commit. The result may hold views of the state. */
-  onResult(result: unknown): void;
+  /** Follows the commit. The result may hold views of the state. A store counts no writes. */
+  onResult(result: unknown, writeCount?: number): void;
   /** Follows the rollback. */
   onError(error: CallError): void;
 }
@@ -57,6 +57,8 @@ type Details = Partial<Pick<ObservedCall, 'command' | 'session' | 'timer'>>;
 export class CallLog {
   observer: CallObserver | undefined;
   chooser: CallChooser | undefined;
+  /** The `context.offset` of the latest slot's first command. */
+  firstOffset = 0;
   readonly #codec: MachineCodec;
   #slot: Slot = 0;
   #count = 0;

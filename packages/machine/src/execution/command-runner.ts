@@ -93,6 +93,7 @@ export class CommandRunner {
     const { chooser } = this.#calls;
     if (chooser !== undefined) this.#runChosenTimers(chooser, batch);
     else if (this.#active.isChosen) this.timers.runDue(batch);
+    this.#calls.firstOffset = this.callCount;
     this.#codec.failures.beginSlot();
     for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
   }
@@ -240,7 +241,7 @@ export class CommandRunner {
       this.#failCall(thrown, handler, args, batch, results);
       return callFailed;
     }
-    observer?.onResult(result);
+    observer?.onResult(result, this.#transactions.writeCount);
     return result;
   }
 

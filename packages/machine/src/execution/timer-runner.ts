@@ -106,7 +106,7 @@ export class TimerRunner {
       return this.#endFailed(ran, exception);
     }
     this.#note(ran, undefined);
-    this.#calls.observer?.onResult(result);
+    this.#calls.observer?.onResult(result, transactions.writeCount);
   }
 
   endSession(session: SessionId, slot: SlotContext): void {
@@ -117,8 +117,7 @@ export class TimerRunner {
       block === undefined &&
       meter !== undefined &&
       (this.#work.waitingSessionCount > 0 || !meter.tryStart(sessionHook));
-    if (mustWait)
-      return this.#work.put(new WorkItem(this.#work.createSessionItem(session, slot.timeMs)));
+    if (mustWait) return this.#work.put(this.#work.createSessionItem(session, slot.timeMs));
     if (this.#calls.observer !== undefined) this.#startObserved(session, slot);
     if (block !== undefined)
       return this.#onBlocked(this.#work.createSessionItem(session, slot.timeMs), block, slot);
@@ -133,7 +132,7 @@ export class TimerRunner {
     }
     meter?.end();
     this.#note(session, undefined);
-    this.#calls.observer?.onResult(undefined);
+    this.#calls.observer?.onResult(undefined, this.#transactions.writeCount);
   }
 
   #startObserved(ran: Ran, slot: SlotContext, timer?: WorkItem): void {
@@ -157,11 +156,10 @@ export class TimerRunner {
     this.#calls.observer?.onError(toCallError(code, exception));
   }
 
-  #onBlocked(item: WorkFields, block: Block, slot: SlotContext): void {
+  #onBlocked(item: WorkItem, block: Block, slot: SlotContext): void {
     const error = skippedError(block.slot);
     this.#setAside(item, error, slot, block.isGuilty ? 0 : block.slot);
-    const isTimer = item instanceof WorkItem && item.kind === 'timer';
-    this.#endFailed(isTimer ? item : (payloadOf(item) as SessionId), error);
+    this.#endFailed(item.kind === 'timer' ? item : (payloadOf(item) as SessionId), error);
   }
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {

@@ -37,6 +37,10 @@ export class TransactionRunner {
     this.staged = staged;
   }
 
+  get writeCount(): number | undefined {
+    return this.#state.writeCount;
+  }
+
   /** Returns the state for the handler. */
   begin(origin: Origin, { memoryBytesMax, timeMs }: SlotContext): object {
     const state =

@@ -5,6 +5,8 @@ import type { Store } from '../definition/store.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 
 export interface Transactions {
+  /** How often the latest transaction has written, if that is known. */
+  readonly writeCount?: number;
   /** Starts a transaction under the group's limit, and returns the state for its handler. */
   begin(memoryBytesMax: number): object;
   /** If present, replaces `begin` for a switch of releases. */

@@ -35,7 +35,7 @@ import {
   toPayload,
   type WorkFields,
   type WorkHeader,
-  type WorkItem,
+  WorkItem,
   type WorkRecord,
   type WorkStatus,
 } from './work-item.ts';
@@ -75,6 +75,13 @@ export interface WorkListener {
   onFailed(item: WorkItem, exception: unknown): void;
   onSlotSkipped?(): void;
   onLoaded(): void;
+}
+
+/** Lets an offline tool follow the IDs of items, and choose them. */
+export interface WorkTracer {
+  /** Returns the ID for a new item, which so far has the next one in line. */
+  idFor(item: WorkItem): number;
+  onRemoved(id: number): void;
 }
 
 /** Selects the timers of commands, the waiting calls of `sessionEnded`, or both. */
@@ -121,6 +128,7 @@ export class PendingWork {
   drainLimits = this.limits;
   nextId = 1;
   listener: WorkListener | undefined;
+  tracer: WorkTracer | undefined;
   /** Is defined while the active release is one that commit 0fd7b2993 of RSL has stored. */
   earlyBlocks: EarlyBlocks | undefined;
 
@@ -227,6 +235,17 @@ export class PendingWork {
     const item = this.#items.get(id);
     if (item !== undefined) this.#account(item, -1);
     this.#items.delete(id);
+    this.tracer?.onRemoved(id);
+  }
+
+  /** Returns a new item with the ID that the tracer chooses, if there is one. */
+  trace(item: WorkItem): WorkItem {
+    return this.tracer === undefined ? item : changedItem(item, { id: this.tracer.idFor(item) });
+  }
+
+  /** Restores the order of `items`, after a tracer has chosen IDs. */
+  sortItems(): void {
+    this.#items = new Map([...this.#items].sort(([a], [b]) => a - b));
   }
 
   #account(item: WorkItem, sign: 1 | -1): void {
@@ -264,11 +283,11 @@ export class PendingWork {
   }
 
   /** Returns an item for a call of `sessionEnded` that must wait, or be set aside. */
-  createSessionItem(session: SessionId, timeMs: number): WorkFields {
+  createSessionItem(session: SessionId, timeMs: number): WorkItem {
     const call = { kind: 'session', name: sessionHook, payload: toPayload(session) } as const;
     const times = { timeMs, dueAtMs: timeMs, isRelative: true };
-    this.nextId += 1;
-    return { id: this.nextId - 1, ...call, ...times, isFromTimer: false, status: initialStatus };
+    const fields = { ...call, ...times, isFromTimer: false, status: initialStatus };
+    return this.trace(new WorkItem({ id: this.nextId++, ...fields }));
   }
 
   /** Blocks the calls of a slot that an operator has skipped. */

@@ -183,8 +183,9 @@ export class StagedWork {
       isFromTimer,
       status,
     });
-    this.#added.push(item);
-    return item;
+    const traced = this.#work.trace(item);
+    this.#added.push(traced);
+    return traced;
   }
 
   /** Only earlier transactions count, so that one with many effects can run once there is room. */
@@ -230,7 +231,7 @@ export class StagedWork {
 
   #countAsAdded(timer: WorkItem): void {
     const added = changedItem(timer, { isFromTimer: true });
-    this.#added[timer.id - this.#work.nextId] = added;
+    this.#added[this.#indexOfAdded(timer.id)] = added;
     this.#usages.add(timer, -1);
     this.#usages.add(added);
   }
@@ -254,10 +255,14 @@ export class StagedWork {
     const origin = this.#checkedOrigin();
     if (typeof id !== 'number' || this.#canceled?.has(id)) return undefined;
     if (typeof origin === 'object' && origin.timer.id === id) return undefined;
-    const { items, nextId } = this.#work;
     const item =
-      this.#rewritten?.get(id) ?? (id < nextId ? items.get(id) : this.#added[id - nextId]);
+      this.#rewritten?.get(id) ?? this.#work.items.get(id) ?? this.#added[this.#indexOfAdded(id)];
     return item && kinds.includes(item.kind) ? item : undefined;
+  }
+
+  #indexOfAdded(id: number): number {
+    const { nextId, tracer } = this.#work;
+    return tracer === undefined ? id - nextId : this.#added.findLastIndex((item) => item.id === id);
   }
 
   #cancel(id: unknown, kinds: readonly string[]): boolean {
