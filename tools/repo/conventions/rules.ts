@@ -265,6 +265,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     multicalls: [...machineBase, 'codec', 'releases'],
     execution: [...machineBase, 'codec', 'effects', 'multicalls', 'releases', 'storage', 'work'],
     history: [...machineBase, 'define-machine.ts', 'execution'],
+    undo: [...machineBase, 'codec', 'execution', 'work'],
     testing: [
       ...machineBase,
       'codec',

@@ -33,6 +33,8 @@ interface RestoreOptions {
 
 const stripScheme = (text: string): string => text.replace(/^nvm:/, '');
 
+const collectCallId = (id: string, ids: readonly string[] = []): string[] => [...ids, id];
+
 export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | undefined): void {
   root
     .command('restore')
@@ -76,7 +78,9 @@ function addReplay(root: Command, builtIn: BuiltInMachine | undefined): void {
   if (builtIn === undefined) {
     command
       .option('--releases <directory>', 'code that --archive may run, such as its own `releases`')
-      .option('--use-machine', 'run --machine in place of the stored releases, unverified', false);
+      .option('--use-machine', 'run --machine in place of the stored releases, unverified', false)
+      .option('--without <id>', 'call to leave out, from `history` (repeatable)', collectCallId)
+      .option('--yes', 'do not ask for confirmation of --without', false);
   }
   command
     .option('--backup <path>', "backup file or directory to start from (default: the source's own)")

@@ -6,7 +6,6 @@
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
 import { markRecovered } from '@rsl/node/internal';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
@@ -20,7 +19,12 @@ import {
   withLockedLog,
   withLogReader,
 } from '../common/offline-log.ts';
-import { printJson, printToStderr } from '../common/output.ts';
+import {
+  createOperatorConsole,
+  notConfirmedError,
+  type OperatorConsole,
+} from '../common/operator-console.ts';
+import { printJson } from '../common/output.ts';
 import { formatNextSteps, formatSurvivorSummary, type Survivor } from './recover-messages.ts';
 import { logOptionsOf, replayLog, type SourceOptions } from './replay.ts';
 
@@ -31,12 +35,6 @@ export interface RecoverOptions extends SourceOptions {
   readonly newGroup?: string;
   /** Skips the confirmation prompt. */
   readonly yes: boolean;
-}
-
-export interface OperatorConsole {
-  print(this: void, text: string): void;
-  /** Asks the operator a question. This property is undefined if there is no terminal. */
-  readonly prompt: ((this: void, question: string) => Promise<string>) | undefined;
 }
 
 /**
@@ -93,9 +91,6 @@ async function confirm(groupName: string, { prompt }: OperatorConsole): Promise<
   if (answer?.trim() !== groupName) throw notConfirmedError('the group name did not match');
 }
 
-const notConfirmedError = (reason: string): InvalidOptionError =>
-  new InvalidOptionError('yes', `nothing was written because ${reason}`);
-
 async function createNewGroup(
   options: RecoverOptions & { readonly storeSnapshot: Awaited<ReturnType<typeof prepareTarget>> },
   { log, replayResult }: Survivor,
@@ -117,19 +112,4 @@ async function createNewGroup(
   }
   print(formatNextSteps(group, to));
   printJson({ ...initialState, bytes, location });
-}
-
-/** Creates a console that prints to stderr, because stdout is reserved for the JSON result. */
-const createOperatorConsole = (): OperatorConsole => ({
-  print: printToStderr,
-  prompt: process.stdin.isTTY && process.stderr.isTTY ? promptOnTerminal : undefined,
-});
-
-async function promptOnTerminal(question: string): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return await terminal.question(question);
-  } finally {
-    terminal.close();
-  }
 }

@@ -1,5 +1,5 @@
 /** Rebuilds a state from an archive, or from a stopped node's files, and modifies neither. */
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
 import { type Archive, openArchive } from '@rsl/snapshot/archive';
@@ -20,6 +20,7 @@ import {
 import { archiveCodeOf, explainMissingRelease } from './archive-code.ts';
 import { type CodeSource, loadMachine, type MachineOptions } from './load-machine.ts';
 import { withScratchFolder } from './scratch-folder.ts';
+import { rethrowWrongId, withoutCalls, type WithoutOptions } from './without-calls.ts';
 
 /** Creates the state machine of a program that always runs the same one, such as `rsl-server`. */
 export type BuiltInMachine = () => {
@@ -31,7 +32,7 @@ export type BuiltInMachine = () => {
 };
 
 /** How `replay` and `recover` execute a log. */
-interface ExecutionOptions extends MachineOptions {
+interface ExecutionOptions extends MachineOptions, WithoutOptions {
   /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skipSlot: readonly number[];
   /** The slot of an RSL_REPLAY_MISMATCH to accept. */
@@ -170,11 +171,17 @@ async function execute(
   // A replay needs an empty store, so each one gets a new directory.
   const fallbacks = [...(range.to === undefined ? [] : [dirname(range.to)]), ...scratchParents];
   await withScratchFolder(fallbacks, async (getScratch) => {
+    const load = (): Promise<StateMachine> => {
+      let folder: string | undefined;
+      return loadMachine(options, code, () => (folder ??= mkdtempSync(join(getScratch(), 'x'))));
+    };
+    const changes = options.without && (await withoutCalls(options, range, load));
     const { describe, stateMachine }: ReturnType<BuiltInMachine> = builtIn?.() ?? {
-      stateMachine: await loadMachine(options, code, getScratch),
+      stateMachine: changes?.stateMachine ?? (await load()),
     };
     await replay({
       ...range,
+      ...changes,
       log,
       stateMachine,
       skip,
@@ -188,7 +195,7 @@ async function execute(
       ...(useMachine && { verifies: false, forbidsMigrations: true }),
       ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
       ...(snapshots !== undefined && { snapshots }),
-    });
+    }).catch(rethrowWrongId);
   });
 }
 

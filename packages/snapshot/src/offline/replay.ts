@@ -19,6 +19,8 @@ import { writeSnapshot } from './write-snapshot.ts';
 
 /** Options for `replay`. */
 export interface ReplayOptions extends OpenReplayOptions {
+  /** Runs after the last slot. It may be async. If it fails, nothing is written to `to`. */
+  readonly beforeSave?: () => unknown;
   /** Runs after a successful replay, while the state machine is still open. It may be async. */
   readonly beforeClose?: (result: ReplayResult) => unknown;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
@@ -57,6 +59,7 @@ export interface ReplayResult {
 
 const optionNames: OptionNames<ReplayOptions> = {
   ...openReplayOptionNames,
+  beforeSave: true,
   beforeClose: true,
   through: true,
   to: true,
@@ -91,11 +94,13 @@ async function replayOnOpenMachine(
   isClosed: () => boolean,
 ): Promise<ReplayResult> {
   checkOptionNames(options, optionNames);
-  if (options.beforeClose !== undefined && typeof options.beforeClose !== 'function')
-    throw new InvalidOptionError('beforeClose', 'expected a function');
+  for (const name of ['beforeSave', 'beforeClose'] as const)
+    if (options[name] !== undefined && typeof options[name] !== 'function')
+      throw new InvalidOptionError(name, 'expected a function');
   const { log, to } = options;
   const { replayer, through } = await startReplay(options, options.through);
   await replayer.executeThrough(through);
+  await options.beforeSave?.();
   const { baseSnapshot, offline, releases, slot, timeMs, unverifiedSlots } = replayer;
   const saved = to === undefined ? undefined : await saveState(replayer, to, options);
   const onWritten = progressReporter(options, 'writing');
