@@ -15,6 +15,7 @@ const formatsByPrefix: readonly (readonly [RegExp, Format])[] = [
   [/^NVM (layout|log):/, 'NVM log format'],
   [/^snapshot file: bare image/, 'layout'],
   [/^snapshot file:/, 'snapshot format'],
+  [/^archive (file|reply):/, 'archive format'],
   [/^(marker|directory field):/, 'directory format'],
   [/^release (copy|field):/, 'release format'],
   [/^server /, 'server version'],

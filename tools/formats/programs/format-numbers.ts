@@ -10,6 +10,7 @@ export const formatConstants = {
   'log format': ['formatVersion', 'packages/log-file/src/format/segment-header.ts'],
   'NVM log format': ['formatVersion', 'packages/log-nvm/native/layout.h'],
   'snapshot format': ['formatVersion', 'packages/snapshot/src/store/file-format.ts'],
+  'archive format': ['formatVersion', 'packages/snapshot/src/archive/slot-run.ts'],
   layout: ['imageLayout', 'packages/core/src/application/image.ts'],
   'directory format': ['formatVersion', 'packages/node/src/membership/own-address.ts'],
   'release format': ['formatVersion', 'packages/releases/src/copies/copy-files.ts'],

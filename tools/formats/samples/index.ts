@@ -1,4 +1,5 @@
 /** All samples, as this code produces them. See sample.ts. */
+import { archiveSamples } from './archives.ts';
 import { commandSamples } from './machines.ts';
 import type { Samples } from './sample.ts';
 import { storageSamples } from './storage.ts';
@@ -8,6 +9,7 @@ export { interfaceSamples } from './interfaces.ts';
 
 export const formatSamples = (): Samples => ({
   ...storageSamples(),
+  ...archiveSamples(),
   ...commandSamples(),
   ...wireSamples(),
 });

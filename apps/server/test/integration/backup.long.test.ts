@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@rsl/fixtures/free-port.ts';
 import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
@@ -151,4 +152,26 @@ test('replays a stopped replica to a chosen slot without modifying its files', a
   expect(await runCli('restore', to, ...replicaArgs)).toMatchObject({
     slot: (slots[49] as number) + 10 ** 12,
   });
+});
+
+test('replays an archive to a time, and restores the result', async () => {
+  const servers = await startGroup('old', 1);
+  const client = await connectToFirst(servers);
+  const archive = join(folder, 'archive');
+  running.add(
+    new ServerProcess('backup', '--follow', '--to', archive, ...(await flagsOfFirst(servers))),
+  );
+  await client.call('SET', 'early', 'x');
+  await sleep(20);
+  const time = new Date().toISOString();
+  await sleep(20);
+  await client.call('SET', 'late', 'x');
+  client.close();
+  const latest = () => runCli('replay', '--archive', archive).then((result) => Object(result));
+  await expect.poll(latest, { timeout: 60_000 }).toMatchObject({ keys: 2, unverifiedSlots: 0 });
+  const to = join(folder, 'replayed');
+  expect(await runCli('replay', '--archive', archive, '--at', time, '--to', to)).toMatchObject({
+    keys: 1,
+  });
+  expect(await runCli('restore', to, '--data', join(folder, 'again'))).toHaveProperty('digest');
 });

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isRslError, RslError, type Slot } from '@rsl/core';
+import { releaseSwitchedToBy } from '@rsl/core/internal';
 import type { ArchiveWriter, SlotRun } from '@rsl/snapshot/archive';
 import { describeRetainedLog, DowntimeMargin } from './downtime-margin.ts';
 import { isArchiveFull, type Reporter } from './reporter.ts';
@@ -166,13 +167,19 @@ export class Archiver {
   }
 
   async #copyReleases({ source, status }: Candidate): Promise<void> {
-    const { reporter, writer } = this.#options;
     const { active, stored } = status.releases;
+    const others = stored.filter((id) => id !== active && !this.#options.writer.hasExpired(id));
     // The active release goes last, because a replay starts with the newest file.
-    const ids = [...stored.filter((one) => one !== active), ...(active ? [active] : [])];
+    const ids = [...others, ...(active ? [active] : [])];
     const checked = { ids: `${source.id}:${ids.join()}`, atMs: performance.now() };
     const last = this.#checkedReleases;
     if (last?.ids === checked.ids && checked.atMs - last.atMs < releaseCheckIntervalMs) return;
+    await this.#addReleases(source, ids);
+    this.#checkedReleases = checked;
+  }
+
+  async #addReleases(source: Source, ids: readonly string[]): Promise<void> {
+    const { reporter, writer } = this.#options;
     for (const id of ids) {
       if (writer.hasRelease(id) || this.#missingReleases.has(id)) continue;
       const text = await source.readRelease(id);
@@ -187,7 +194,6 @@ export class Archiver {
           'will need --machine. A member keeps copies if it has a dataDir and the machine a module',
       );
     }
-    this.#checkedReleases = checked;
   }
 
   /** Starts an empty archive, or continues one whose next slot no reachable member has. */
@@ -223,7 +229,13 @@ export class Archiver {
       // Keep what has arrived. The next call meets the error again, unless it has passed.
       if (count === 0) throw error;
     }
-    await writer.append({ ...(runs.at(-1) as SlotRun), slots: runs.flatMap(({ slots }) => slots) });
+    const slots = runs.flatMap((run) => run.slots);
+    // A rollback may switch to a release that has expired from the archive.
+    await this.#addReleases(
+      source,
+      slots.flatMap(({ value }) => releaseSwitchedToBy(value) ?? []),
+    );
+    await writer.append({ ...(runs.at(-1) as SlotRun), slots });
     this.#margin.add(count, bytes);
   }
 }

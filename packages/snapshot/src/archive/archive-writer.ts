@@ -25,6 +25,8 @@ import { isDraftName, publishFile, publishSlots, summarizeSlots } from './publis
 import { Retention } from './retention.ts';
 import { encodeBody, type SlotRun } from './slot-run.ts';
 
+/** A member keeps fewer releases than this. */
+const expiredReleasesMax = 64;
 const manifestIntervalMs = 10_000;
 /** A redundant file stays this long, so that readers and copies first get what replaces it. */
 const deletionDelayMsMax = 300_000;
@@ -67,7 +69,10 @@ async function checkFolder(index: ArchiveIndex, group: string): Promise<void> {
   throw new RslError('RSL_WRONG_STORE', `${problem}; a new or restored group needs a new folder`);
 }
 
-/** The writer of an archive. `maintain` may run beside the other methods, but they must not. */
+/**
+ * The writer of an archive. Its calls must not overlap, except for `maintain`, and for
+ * `addSnapshot` once `lastSlot` is above 0.
+ */
 export class ArchiveWriter {
   readonly snapshotsDirectory: string;
   readonly releasesDirectory: string;
@@ -86,6 +91,7 @@ export class ArchiveWriter {
   /** What the next manifest lists. A lost file stays listed until it expires. */
   readonly #snapshots: Set<Slot>;
   readonly #releases: Set<ReleaseId>;
+  #expiredReleases: readonly ReleaseId[] = [];
   #manifest: { number: number; lastSlot: Slot; completeAtMs: number };
   #manifestWrites: Promise<unknown> = Promise.resolve();
   #maintenance: Promise<unknown> = Promise.resolve();
@@ -250,6 +256,11 @@ export class ArchiveWriter {
     return isListed && releases.findReleaseDamage(this.releasesDirectory, id) === undefined;
   }
 
+  /** True if retention has lately dropped the release, so that only a new use should add it. */
+  hasExpired(id: ReleaseId): boolean {
+    return !this.#releases.has(id) && this.#expiredReleases.includes(id);
+  }
+
   /** Stores the text of a member's `releases/ID.json`. */
   async addRelease(id: ReleaseId, text: string): Promise<void> {
     if (!releases.isReleaseId(id) || !releases.isIntactRelease(text, id))
@@ -320,6 +331,7 @@ export class ArchiveWriter {
     index.update();
     const expired = retention.findExpiredReleases(fromMs, startSlot);
     const unlisted = expired.filter((id) => this.#releases.delete(id));
+    this.#expiredReleases = [...this.#expiredReleases, ...unlisted].slice(-expiredReleasesMax);
     const hasMoved = startSlot > this.#startSlot;
     this.#startSlot = startSlot;
     for (const slot of this.#snapshots) if (slot < startSlot) this.#snapshots.delete(slot);

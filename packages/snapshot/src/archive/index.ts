@@ -14,7 +14,7 @@
  * @module @rsl/snapshot/archive
  */
 export { Archive, openArchive } from './archive.ts';
-export { type ArchiveIdentity, isArchiveSnapshots } from './archive-index.ts';
+export type { ArchiveIdentity } from './archive-index.ts';
 export type { ArchiveGap, ArchiveStatus, ArchiveStatusOptions } from './archive-status.ts';
 export { ArchiveWriter, openArchiveWriter } from './archive-writer.ts';
 export { type ArchivedSlot, decodeSlotRun, encodeSlotRun, type SlotRun } from './slot-run.ts';

@@ -38,15 +38,19 @@ export type NewHeader = Omit<FileHeader, 'bodyBytes' | 'bodyChecksum'>;
 /** An empty body records a gap. */
 export function publishSlots(
   index: ArchiveIndex,
-  from: NewHeader,
+  header: NewHeader,
   body: Uint8Array,
 ): Promise<void> {
+  const path = join(index.logDirectory, logFileName(header, /* isGap */ body.length === 0));
+  return publishFile(index, path, encodeLogFile(header, body));
+}
+
+export function encodeLogFile(from: NewHeader, body: Uint8Array): Uint8Array {
   // `from` may be a parsed header, whose own checksums must not be written again.
   const { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases } = from;
   const { unrecordedSlots, membership, firstMembership } = from;
   const header = { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases };
-  const bytes = joinRun({ ...header, unrecordedSlots, membership, firstMembership }, body);
-  return publishFile(index, join(index.logDirectory, logFileName(from, body.length === 0)), bytes);
+  return joinRun({ ...header, unrecordedSlots, membership, firstMembership }, body);
 }
 
 /** Returns the fields of a header that follow from the slots, and from the clock before them. */

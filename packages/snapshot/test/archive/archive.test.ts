@@ -244,6 +244,7 @@ describe('retention', () => {
     const texts = filesOf(directory).map((name) => fs.readFileSync(path.join(directory, name)));
     expect(texts.filter((text) => text.includes('erase-me'))).toEqual([]);
     expect(fs.readdirSync(group.writer.releasesDirectory)).toEqual([]);
+    expect(group.writer.hasExpired(release)).toBe(true);
     const window = { fromSlot: 2, throughSlot: 6, fromMs: startMs + 2_000 };
     expect(await statusOf(directory)).toMatchObject({ window, snapshots: [2, 4], damage: [] });
     for (let through = 2; through <= 6; through += 1)
