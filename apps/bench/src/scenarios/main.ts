@@ -12,6 +12,8 @@ const scenarioRoles: Roles = {
     (await import('./instructions/slots.ts')).runCountedSlots(setup),
   'counted-timers': async (setup) =>
     (await import('./instructions/timers.ts')).runCountedTimers(setup),
+  'archive-watcher': async (setup) => (await import('./archiver/readers.ts')).watchArchive(setup),
+  'archive-feed': async (setup) => (await import('./archiver/readers.ts')).followFeed(setup),
   'shop-node': async (setup) => (await import('./scaling/processes.ts')).nodeFunctions(setup),
   'shop-client': async (setup) => (await import('./scaling/processes.ts')).clientFunctions(setup),
   'tracker-node': async (setup) => (await import('./tracker/node.ts')).nodeFunctions(setup),

@@ -13,6 +13,7 @@ function createCommandLine() {
 
 const names = [
   'allocations',
+  'archiver',
   'compare',
   'instructions',
   'pipelining',

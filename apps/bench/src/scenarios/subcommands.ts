@@ -12,6 +12,7 @@ interface Scenario {
 }
 
 const loaders = {
+  archiver: () => import('./archiver/main.ts'),
   compare: () => import('./compare/main.ts'),
   scaling: () => import('./scaling/main.ts'),
   allocations: () => import('./allocations.ts'),
@@ -39,6 +40,10 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   addCompareScenario(add);
   addThroughputScenarios(add);
   addTrackerScenario(add);
+  add(
+    'archiver',
+    'Measures the lag of an archive and its feed, and their cost to the group.',
+  ).option(...smallOption);
 }
 
 function addCompareScenario(add: AddScenario): void {

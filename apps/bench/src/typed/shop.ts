@@ -37,6 +37,8 @@ interface OrderLoad {
   readonly ms: number;
   readonly withReceipt: boolean;
   readonly options?: OptionsKind;
+  /** A fixed rate of calls. The last orders may then stay open. */
+  readonly perSecond?: number | undefined;
 }
 
 export class RandomOrders {
@@ -75,7 +77,7 @@ export class RandomOrders {
 
   /** Runs one caller for each target, and counts commands. Each caller completes its last order. */
   measure(targets: readonly OrderCommands[], load: OrderLoad): Promise<Measurement> {
-    const { ms, options = 'none', withReceipt } = load;
+    const { ms, options = 'none', perSecond, withReceipt } = load;
     const createOptions = optionsFactory(options, targets.length);
     const sendNext = (caller: Caller): Promise<unknown> => {
       const { commands, next, orderId } = caller;
@@ -94,7 +96,8 @@ export class RandomOrders {
       return commands.ship(orderId, createOptions());
     };
     const callers = targets.map((commands): Caller => ({ commands, next: 'reserve', orderId: '' }));
-    return measureCallers(callers, ms, sendNext, { canStop: ({ next }) => next === 'reserve' });
+    const canStop = ({ next }: Caller): boolean => next === 'reserve';
+    return measureCallers(callers, ms, sendNext, { canStop, perSecond });
   }
 
   /** Throws unless `actual` is the result of exactly these orders. A receipt may be sent twice. */

@@ -45,3 +45,9 @@ test('tracker measures its calls, and delivers each move to two boards', async (
   });
   expect(code).toBe(report.isFast ? 0 : 3);
 });
+
+test('archiver measures the lag of the archive and of the feed', async () => {
+  const { code, stdout } = await runScenario('archiver', '--small');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/"archiveP99Ms":\d+,"feedP99Ms":\d+/);
+});
