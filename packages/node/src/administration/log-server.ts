@@ -5,10 +5,23 @@
 import fs from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeValue } from '@rsl/client/internal';
-import { InvalidOptionError, type PeerAddress, RslError, type Slot } from '@rsl/core';
+import {
+  type CallOptions,
+  InvalidOptionError,
+  type PeerAddress,
+  type Replica,
+  RslError,
+  type Slot,
+} from '@rsl/core';
 import { checkInteger } from '@rsl/core/protocol';
 import { encodeSlotRun } from '@rsl/snapshot/archive';
-import type { OperationContext } from './operations.ts';
+import type { RslNode } from '../api.ts';
+
+interface LogRequest {
+  readonly node: Pick<RslNode, 'snapshots'>;
+  readonly replica: Pick<Replica, 'barrier' | 'confirm' | 'internals' | 'status'>;
+  readonly call: CallOptions;
+}
 
 /** Half of a client's frame. A larger slot or release takes several parts. */
 const partBytesMax = 4 * 1024 * 1024;
@@ -28,7 +41,7 @@ export class LogServer {
   }
 
   /** `through` includes every command that was acknowledged before the call. */
-  async status({ call, node, replica }: OperationContext) {
+  async status({ call, node, replica }: LogRequest) {
     // A member that is cut off would otherwise look like a member of an idle group.
     const through = await replica.barrier('linearizable', call);
     // While runtimes differ, the others could still outvote this member's results.
@@ -41,7 +54,7 @@ export class LogServer {
     return { ...group, through, firstSlot, releases, retainedLog, snapshot: list[0] };
   }
 
-  async readLog({ replica }: OperationContext, from: Slot, offset: number): Promise<Uint8Array> {
+  async readLog({ replica }: LogRequest, from: Slot, offset: number): Promise<Uint8Array> {
     checkInteger('from', from, 1, Number.MAX_SAFE_INTEGER);
     if (from > this.#agreedThrough) {
       const reason = `slot ${from} is after the last one that log.status has returned`;
