@@ -16,9 +16,9 @@ function isPlainJson(value: unknown, depth: number): boolean {
     for (let i = 0; i < value.length; i += 1) if (!isPlainJson(value[i], depth + 1)) return false;
     return true;
   }
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  if (Reflect.getPrototypeOf(value) !== Object.prototype) return false;
   for (const key in value)
-    if (key[0] === '$' || !isPlainJson((value as Record<string, unknown>)[key], depth + 1))
+    if (key.startsWith('$') || !isPlainJson((value as Record<string, unknown>)[key], depth + 1))
       return false;
   return true;
 }

@@ -8,6 +8,8 @@ import { packagePath } from '@rsl/fixtures/paths.ts';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { type History, type HistoryEntry, readHistory } from '@rsl/node';
 import { type ArchivedSlot, openArchiveWriter } from '@rsl/snapshot/archive';
+import { inspectSnapshots } from '@rsl/snapshot/inspect';
+import { openSnapshotFile } from '@rsl/snapshot/src/offline/open-snapshot-file.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { storedCounter, store } from '../on-disk.ts';
 
@@ -63,20 +65,21 @@ async function record() {
   const firstReleases = app.listCopies();
   node = await start(app, v2);
   await vi.waitFor(async () => expect(await node.queries.units(42)).toBe(30), 30_000);
+  await node.snapshots.take();
   await node.commands.add({ id: '42', units: 4 });
   await node.close();
   return { app, firstReleases };
 }
 
 /** Copies the node's log into an archive, in steps. */
-async function startArchive({ dataDir, folder }: TestApp) {
+async function startArchive({ dataDir, folder }: TestApp, name = 'archive') {
   const log = await openDecidedLog(join(dataDir, 'log'));
   const slots: ArchivedSlot[] = [];
   await log.read(1, log.decidedThrough, (slot, value) => {
     slots.push({ slot, value, outcomes: 0, isSkipped: false });
   });
   const identity = { group: log.group!, name: log.name };
-  const archive = join(folder, 'archive');
+  const archive = join(folder, name);
   const writer = await openArchiveWriter(archive, identity);
   onTestFinished(() => writer.close());
   return {
@@ -87,10 +90,19 @@ async function startArchive({ dataDir, folder }: TestApp) {
         membership: log.membership!,
         slots: slots.slice(0, through).map(change),
       }),
+    /** Leaves a gap up to the node's newest snapshot, and returns its slot. */
+    async skipToSnapshot() {
+      const [{ file }]: any = (await inspectSnapshots(join(dataDir, 'snapshots'))).snapshots;
+      const { reader } = await openSnapshotFile(file);
+      await writer.addSnapshot({ meta: reader.meta, read: (at) => reader.read(at, 65_536) });
+      await reader.close();
+      await writer.continueFromSnapshot();
+      return reader.meta.slot;
+    },
     async addReleases(names: readonly string[]) {
-      for (const name of names) {
-        const text = fs.readFileSync(join(dataDir, 'releases', name), 'utf8');
-        await writer.addRelease(name.replace('.json', ''), text);
+      for (const file of names) {
+        const text = fs.readFileSync(join(dataDir, 'releases', file), 'utf8');
+        await writer.addRelease(file.replace('.json', ''), text);
       }
     },
   };
@@ -223,6 +235,28 @@ test('yields no slot that differs from its record', async () => {
   })();
   expect([await codeOf(reading), last]).toEqual([expect.stringMatching(/REPLAY_MISMATCH/), 4]);
   expect(() => history.get([])).toThrow('slot 5');
+});
+
+test('fails at a gap and before the window, and starts a new consumer after the gap', async () => {
+  const { app } = await record();
+  const [{ position, timeMs }]: any = await entriesOf(await readHistory({ dataDir: app.dataDir }));
+  const { addReleases, append, options, skipToSnapshot } = await startArchive(app);
+  await addReleases(app.listCopies());
+  await append(4);
+  const slot = await skipToSnapshot();
+  await append();
+  const resumed = await readHistory({ ...options, after: position });
+  expect(await codeOf(entriesOf(resumed))).toMatch(/RSL_LOG_TRUNCATED.*gap from slot 5/);
+  const [first] = await entriesOf(await readHistory({ ...options, logger: app.logger }));
+  expect(first).toMatchObject({ slot, calls: [{ kind: 'snapshot', changed: [[]] }] });
+  expect(app.warnings.at(-1)).toMatch(/after a gap/);
+
+  const late = await startArchive(app, 'late');
+  await late.addReleases(app.listCopies());
+  await late.skipToSnapshot();
+  await late.append();
+  for (const from of [{ after: position }, { sinceMs: timeMs }, { untilMs: timeMs }])
+    expect(await codeOf(readHistory({ ...late.options, ...from }))).toMatch(/TRUNCATED.*is before/);
 });
 
 test('gives calls and outcomes, but no paths, for a state on disk', async () => {

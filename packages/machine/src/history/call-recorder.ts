@@ -29,6 +29,37 @@ function tryCopy(value: unknown): unknown {
   }
 }
 
+/** Bounds the fast way to copy, which would follow a cycle for ever. */
+const copiedObjectsMax = 256;
+let objectsLeft = 0;
+
+/** Like `tryCopy`, but faster for a value that was just decoded, and so has no views or getters. */
+function copyDecoded(value: unknown): unknown {
+  if (!isObject(value)) return value;
+  objectsLeft = copiedObjectsMax;
+  return copyPlainTree(value) ?? tryCopy(value);
+}
+
+/** Returns undefined unless `object` is a small tree of plain objects and arrays. */
+function copyPlainTree(object: object): object | undefined {
+  if ((objectsLeft -= 1) < 0) return undefined;
+  if (Array.isArray(object)) {
+    const copy: unknown[] = object.slice();
+    for (let i = 0; i < copy.length; i += 1) {
+      const item = copy[i];
+      if (isObject(item) && (copy[i] = copyPlainTree(item)) === undefined) return undefined;
+    }
+    return copy;
+  }
+  if (Reflect.getPrototypeOf(object) !== Object.prototype) return undefined;
+  const copy: Record<string, unknown> = { ...object };
+  for (const key in copy) {
+    const item = copy[key];
+    if (isObject(item) && (copy[key] = copyPlainTree(item)) === undefined) return undefined;
+  }
+  return copy;
+}
+
 export class CallRecorder implements CallObserver {
   /** Undefined for a state on disk. */
   readonly changes: ChangeRecorder | undefined;
@@ -57,7 +88,7 @@ export class CallRecorder implements CallObserver {
 
   onStart(call: ObservedCall): void {
     this.#call = call;
-    this.#args = tryCopy(call.args);
+    this.#args = copyDecoded(call.args);
   }
 
   onResult(result: unknown): void {
