@@ -65,7 +65,7 @@ async function record() {
   const firstReleases = app.listCopies();
   node = await start(app, v2);
   await vi.waitFor(async () => expect(await node.queries.units(42)).toBe(30), 30_000);
-  await node.snapshots.take();
+  await node.snapshots.saveNow();
   await node.commands.add({ id: '42', units: 4 });
   await node.close();
   return { app, firstReleases };

@@ -107,6 +107,7 @@ function mutate(state: Any, { allowsCycles, seed }: { allowsCycles: boolean; see
 
 const commands = {
   mutate,
+  spoil: (state: Any, { rows }: Any) => Object.assign((state.row = rows[0]), { n: 2 }),
   run: (state: Any, index: number) => handlers[index]?.(state),
 };
 let handlers: ((state: Any) => unknown)[] = [];
@@ -299,4 +300,12 @@ describe('the listed paths', () => {
     const paths = group.run(move, move, move, (s) => (s.rows.get(1).n = 1));
     expect(paths).toEqual([['list'], ['list'], ['list'], ['list.0.n', 'rows.1.n']]);
   });
+});
+
+test('a call is listed with its argument as it was before the handler changed it', () => {
+  const args = { rows: [{ n: 1 }], at: new Date(5) };
+  for (const given of [args, { rows: args.rows }]) {
+    const [call] = start(() => ({})).execute([{ name: 'spoil', args: given }]);
+    expect([call.args, call.result]).toEqual([given, { n: 2 }]);
+  }
 });
