@@ -94,7 +94,7 @@ export class ChangeRecorder implements WriteListener {
     }
   }
 
-  /** A cell that is not shared has one holder, so the handler's route is exact up to a shared one. */
+  /** An unshared cell has one holder, so the handler's route is exact up to a shared cell. */
   #addPaths(written: View, key: unknown, paths: Path[]): void {
     const steps = key === whole ? [] : [key];
     let view = written;
@@ -133,7 +133,7 @@ export class ChangeRecorder implements WriteListener {
     return this.#find(path) !== absent;
   }
 
-  /** Returns a deep copy, or `absent`, or `tooLarge` if it would have more than `itemsMax` items. */
+  /** Returns a deep copy, or `absent`, or `tooLarge` if it would have over `itemsMax` items. */
   copy(path: Path, itemsMax?: number): unknown {
     return copyItem(this.#find(path), itemsMax);
   }

@@ -45,8 +45,8 @@ export interface ViewOwner {
   /** Notes that the running query depends on `key`, which is a primitive, a cell or a stand-in. */
   onRead(view: View, key: unknown): void;
   /**
-   * Wakes the watches that have read `key` or `allKeys`. Call it for each key, before the change. If
-   * the length or order of an array changes, `spliceStart` is the first index that is affected.
+   * Wakes the watches that have read `key` or `allKeys`. Call it for each key, before the change.
+   * If the length or order of an array changes, `spliceStart` is the first affected index.
    */
   onChange(view: View, key: unknown, spliceStart?: number): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */

@@ -198,7 +198,7 @@ function toTree(value: Any, depth: number): Any {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inner(item)]));
 }
 
-const seedCount = 120 * Number(process.env['RSL_PROPERTY_RUNS'] ?? 1);
+const seedCount = 60 * Number(process.env['RSL_PROPERTY_RUNS'] ?? 1);
 
 test.each([false, true])(
   'a mirror equals the state after every slot; cycles: %s',

@@ -13,7 +13,7 @@ import type { HistorySource } from './history-source.ts';
 export interface HistoryMachine {
   readonly instance: MachineInstance;
   /** Deletes the files of a state on disk. Close the instance first. */
-  readonly deleteFiles: () => void;
+  readonly deleteFiles: () => Promise<void>;
 }
 
 export const byteLevelAdvice =
@@ -79,8 +79,8 @@ export async function createMachine(
     (scratch ??= withStorageErrors(`create a folder in ${tmpdir()} (TMPDIR)`, () =>
       fs.mkdtempSync(join(tmpdir(), 'rsl-history-')),
     ));
-  const deleteFiles = (): void => {
-    if (scratch !== undefined) fs.rmSync(scratch, { recursive: true, force: true });
+  const deleteFiles = async (): Promise<void> => {
+    if (scratch !== undefined) await fs.promises.rm(scratch, { recursive: true, force: true });
   };
   try {
     const machine = await loadMachine(options, source, getScratch);
@@ -93,7 +93,7 @@ export async function createMachine(
     const advice = `pass --store sqlite to \`rsl history\`, or ${example} to readHistory`;
     throw new InvalidOptionError('store', `required, because the state is on disk; ${advice}`);
   } catch (error) {
-    deleteFiles();
+    await deleteFiles();
     throw error;
   }
 }

@@ -59,7 +59,7 @@ export class HistoryReader implements History {
     }
     if (this.#slot <= log.decidedThrough) return (await this.#openReplay()).startRecording();
     if (follow === true) return;
-    const problem = `${after} is ahead of ${log.location}, which ends at slot ${log.decidedThrough}`;
+    const problem = `${after} is ahead of ${log.location}, which ends at ${log.decidedThrough}`;
     throw new InvalidOptionError('after', `${problem}; use a later copy, or wait with \`follow\``);
   }
 

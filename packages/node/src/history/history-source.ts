@@ -56,7 +56,7 @@ export function slotOfPosition(position: string, { group, location }: DecidedLog
   throw new RslError(
     'RSL_WRONG_STORE',
     `the position ${position} is of group ${owner}, but ${location} is of group ${group}. A ` +
-      'restored group has a new ID; to read it, omit `after` and start from a new copy of the state',
+      'restored group has a new ID; omit `after`, and start from a new copy of the state',
   );
 }
 
@@ -87,11 +87,10 @@ export async function findStartSlot(
     logger?.warn({ file: log.location }, `the history starts at ${time}, after a gap`);
   }
   if (sinceMs === undefined || sinceMs <= (gap?.throughMs ?? window.fromMs)) return earliest;
-  if (sinceMs > window.throughMs) return log.decidedThrough;
   return log.slotAt(sinceMs - 1).catch((error: unknown) => {
-    // After a reset of the clock, a time may occur twice. The history then starts at the first.
-    if (error instanceof InvalidOptionError) return earliest;
-    throw error;
+    if (!(error instanceof InvalidOptionError)) throw error;
+    // The time is after the window, or a reset of the clock has made it occur twice.
+    return sinceMs > window.throughMs ? log.decidedThrough : earliest;
   });
 }
 
@@ -122,6 +121,6 @@ export async function findSlotBefore(
 
 export function expiredError(what: string, { location }: DecidedLog, slot: Slot): RslError {
   const error = new LogTruncatedError(slot, slot + 1);
-  error.message = `${what} is before the oldest state that ${location} can give, that of slot ${slot}`;
+  error.message = `${what} is before the oldest state in ${location}, that of slot ${slot}`;
   return error;
 }

@@ -6,7 +6,7 @@ import type { HistoryCall, HistoryOptions, StatePath } from './api.ts';
 import { createMachine, explainMissingRelease, type HistoryMachine } from './history-machine.ts';
 import type { HistorySource } from './history-source.ts';
 
-/** Gets each call right after it has run, and returns what the history lists for it, if anything. */
+/** Gets each call right after it has run, and returns what the history lists, if anything. */
 export type CallFilter = (call: HistoryCall) => HistoryCall | undefined;
 
 /** What `rsl history` adds to the options. */
@@ -52,7 +52,7 @@ export class RecordedReplay {
       return new RecordedReplay(replayer, machine, extras);
     } catch (error) {
       await replayer?.close().catch(() => {});
-      machine.deleteFiles();
+      await machine.deleteFiles();
       explainMissingRelease(error, options, source);
       throw error;
     }
