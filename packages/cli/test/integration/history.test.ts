@@ -13,6 +13,9 @@ import { openSnapshotFile } from '@rsl/snapshot/src/offline/open-snapshot-file.t
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { storedCounter, store } from '../on-disk.ts';
 
+// oxlint-disable-next-line typescript/no-explicit-any -- The machine exists only as a text.
+type Any = any;
+
 const sourceOf = (fields = '', queries = '') => `
 import { ApplicationError, defineMachine, effect, timer } from '@rsl/node';
 export const machine = defineMachine({
@@ -42,7 +45,7 @@ const v2 = sourceOf(
   'size: ({ tenants }) => tenants.size',
 );
 
-async function start(app: TestApp, source: string): Promise<any> {
+async function start(app: TestApp, source: string): Promise<Any> {
   const { machine } = await app.deploy(source);
   return app.startMachine(machine, { effects: { mail() {} } } as object);
 }
@@ -91,15 +94,15 @@ async function startArchive({ dataDir, folder }: TestApp, name = 'archive') {
         slots: slots.slice(0, through).map(change),
       }),
     /** Leaves a gap up to the node's newest snapshot, and returns its slot. */
-    async skipToSnapshot() {
-      const [{ file }]: any = (await inspectSnapshots(join(dataDir, 'snapshots'))).snapshots;
+    skipToSnapshot: async () => {
+      const [{ file }]: Any = (await inspectSnapshots(join(dataDir, 'snapshots'))).snapshots;
       const { reader } = await openSnapshotFile(file);
       await writer.addSnapshot({ meta: reader.meta, read: (at) => reader.read(at, 65_536) });
       await reader.close();
       await writer.continueFromSnapshot();
       return reader.meta.slot;
     },
-    async addReleases(names: readonly string[]) {
+    addReleases: async (names: readonly string[]) => {
       for (const file of names) {
         const text = fs.readFileSync(join(dataDir, 'releases', file), 'utf8');
         await writer.addRelease(file.replace('.json', ''), text);
@@ -114,7 +117,7 @@ async function entriesOf(history: History): Promise<HistoryEntry[]> {
   return entries;
 }
 
-const linesOf = async (...args: string[]): Promise<any[]> =>
+const linesOf = async (...args: string[]): Promise<Any[]> =>
   (await rsl('history', ...args)).split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
 
 const codeOf = (promise: Promise<unknown>) =>
@@ -122,7 +125,7 @@ const codeOf = (promise: Promise<unknown>) =>
 
 test("lists and searches the calls in a stopped node's log", async () => {
   const { dataDir } = (await record()).app;
-  const history = await readHistory<any>({ dataDir });
+  const history = await readHistory<Any>({ dataDir });
   const entries = await entriesOf(history);
   const calls = entries.flatMap((entry) => entry.calls);
   expect(calls.map(({ changed, kind, name }) => [kind, name, ...changed])).toEqual([
@@ -146,7 +149,7 @@ test("lists and searches the calls in a stopped node's log", async () => {
     { units: 30 },
     false,
   ]);
-  expect(await (history.queries as any).size()).toBe(3);
+  expect(await (history.queries as Any).size()).toBe(3);
   expect(history.unverifiedSlots).toBe(0);
   await history.close();
   expect(() => history.get([])).toThrow('closed');
@@ -156,7 +159,7 @@ test("lists and searches the calls in a stopped node's log", async () => {
   expect(resumed.get(['tenants', 42, 'units'])).toBe(3);
   expect(await entriesOf(resumed)).toEqual(entries.slice(entries.indexOf(timer) + 1));
 
-  const values = (lines: any[]) => lines.map(({ kind, path, value }) => [kind ?? path, value]);
+  const values = (lines: Any[]) => lines.map(({ kind, path, value }) => [kind ?? path, value]);
   expect(values(await linesOf('--data', dataDir, '--path', 'tenants.42.units'))).toEqual([
     ['call', 1],
     ['timer', 3],
@@ -239,7 +242,7 @@ test('yields no slot that differs from its record', async () => {
 
 test('fails at a gap and before the window, and starts a new consumer after the gap', async () => {
   const { app } = await record();
-  const [{ position, timeMs }]: any = await entriesOf(await readHistory({ dataDir: app.dataDir }));
+  const [{ position, timeMs }]: Any = await entriesOf(await readHistory({ dataDir: app.dataDir }));
   const { addReleases, append, options, skipToSnapshot } = await startArchive(app);
   await addReleases(app.listCopies());
   await append(4);
@@ -262,7 +265,7 @@ test('fails at a gap and before the window, and starts a new consumer after the 
 test('gives calls and outcomes, but no paths, for a state on disk', async () => {
   const app = new TestApp();
   const { dataDir } = app;
-  const node: any = await app.startMachine(storedCounter as any, {
+  const node: Any = await app.startMachine(storedCounter as Any, {
     store: () => store(app.folder),
   });
   await node.commands.add();

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { defineMachine } from '../../src/index.ts';
 import { absent, CallRecorder, definitionOf, withCopies } from '../../src/internal.ts';
 
+// oxlint-disable-next-line typescript/no-explicit-any -- The states have random shapes.
 type Any = any;
 
 function randomOf(seed: number) {
@@ -92,7 +93,7 @@ function mutate(state: Any, { allowsCycles, seed }: { allowsCycles: boolean; see
         () => target.unshift(value()),
         () => (target[index()] = value()),
         () => (target[target.length + 1] = value()),
-        () => delete target[index()],
+        () => Reflect.deleteProperty(target, index()),
         () => held.push(...target.splice(index(), random(3), value()).filter(isObject)),
         () => held.push(...[target.pop(), target.shift()].filter(isObject)),
         () => target.reverse(),

@@ -98,6 +98,10 @@ export class RecordedReplay {
   }
 
   async close(): Promise<void> {
-    await this.replayer.close().finally(this.#machine.deleteFiles);
+    try {
+      await this.replayer.close();
+    } finally {
+      await this.#machine.deleteFiles();
+    }
   }
 }
