@@ -23,7 +23,7 @@ export interface Bank {
 const state = (): Bank => ({
   accounts: new Map(),
   closed: new Map(),
-  plans: { even: { uses: 0 }, odd: { uses: 0 } },
+  plans: {},
   frozen: new Set(),
   recent: [],
   transfers: 0,
@@ -31,7 +31,7 @@ const state = (): Bank => ({
 
 /** Opens the account if needed, or moves it back from `closed`. */
 function accountOf({ accounts, closed, plans }: Bank, id: string): Account {
-  const plan = plans[id.length % 2 === 0 ? 'even' : 'odd'] as Account['plan'];
+  const plan = (plans[`plan ${Number(id) % 50}`] ??= { uses: 0 });
   if (!accounts.has(id)) accounts.set(id, closed.get(id) ?? { balance: 0, plan });
   closed.delete(id);
   return accounts.get(id) as Account;

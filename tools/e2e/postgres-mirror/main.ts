@@ -47,11 +47,16 @@ const rsl = [process.execPath, join(root, 'packages/cli/dist/production/main.js'
 const toGroup = ['--address', addresses.join(',')];
 const client = connect<typeof releases.first>({ addresses });
 const patiently = { timeoutMs: hangTimeoutMs };
-let archive = join(folder, 'archive');
+const archive = join(folder, 'archive');
 let passed = 0;
 
-async function restartMember(id: number, release: MemberOptions['release']): Promise<void> {
-  const options: MemberOptions = { id, release, members, dataDir: join(folder, `${id}`) };
+type Deployment = Pick<MemberOptions, 'release' | 'snapshots'>;
+
+async function restartMember(
+  id: number,
+  deployment: Deployment = { release: 'first' },
+): Promise<void> {
+  const options: MemberOptions = { ...deployment, id, members, dataDir: join(folder, `${id}`) };
   const script = join(root, 'tools/e2e/postgres-mirror/member.ts');
   await programs.get(id)?.kill();
   const command = [process.execPath, ...process.execArgv, script, JSON.stringify(options)];
@@ -126,7 +131,8 @@ async function checkTable(step: string, copies = 1): Promise<Bank> {
   const isEqual = async (): Promise<boolean> => isDeepStrictEqual(await read(), expected);
   await waitUntil('the table to equal the state', isEqual, 300).catch(console.error);
   assert.deepEqual(await read(), expected);
-  assert.equal(consumer.output.split('copying the whole state').length - 1, copies);
+  const { output } = consumer;
+  assert.equal(output.split('copying the whole state').length - 1, copies, output);
   const calls = `${counts.accepted} calls accepted and ${counts.refused} refused so far`;
   console.log(`${step}: ${Object.keys(expected).length} equal rows, ${calls}`);
   passed += 1;
@@ -137,15 +143,22 @@ async function killLeader(): Promise<void> {
   let leader: number | undefined;
   const isKnown = async () => (leader = (await client.status(patiently)).leader) !== undefined;
   await waitUntil('a leader', isKnown, 200);
-  await restartMember(leader as number, 'first');
+  await restartMember(leader as number);
   await waitForSuccess('status', ...toGroup);
+}
+
+async function deploy(deployment: Deployment): Promise<void> {
+  for (const id of ids) {
+    await restartMember(id, deployment);
+    await waitForSuccess('status', ...toGroup);
+  }
 }
 
 async function repeatThreeTimes(restart: () => Promise<void>): Promise<void> {
   for (let i = 0; i < 3; i += 1) await restart().then(() => sleep(2_000 + Math.random() * 1_000));
 }
 
-for (const id of ids) await restartMember(id, 'first');
+for (const id of ids) await restartMember(id);
 await waitForSuccess('create-group', ...toGroup);
 await makeCall();
 await restartArchiver();
@@ -159,12 +172,7 @@ await checkTable('kills of the archiver');
 await underLoad(() => repeatThreeTimes(restartConsumer));
 await checkTable('kills of the consumer');
 
-await underLoad(async () => {
-  for (const id of ids) {
-    await restartMember(id, 'migrated');
-    await waitForSuccess('status', ...toGroup);
-  }
-});
+await underLoad(() => deploy({ release: 'migrated' }));
 const { accounts } = await checkTable('a migration');
 assert.ok([...accounts.values()].some(({ currency }) => currency === 'EUR'));
 
@@ -173,14 +181,13 @@ await underLoad(() => sleep(absenceSeconds * 1_000));
 await restartConsumer();
 await checkTable(`${absenceSeconds} s without the consumer`);
 
-// A new archive starts from a snapshot that is later than the consumer's position.
-await Promise.all([consumer.kill(), archiver.kill()]);
+// The members drop the slots that the archiver has missed, so the consumer meets a gap.
+await archiver.kill();
 await underLoad(async () => {
-  for (const address of addresses) await waitForSuccess('snapshot', 'save', '--address', address);
-  archive = join(folder, 'later-archive');
+  await deploy({ release: 'migrated', snapshots: { retainMigrationMs: 0, retainSlots: 0 } });
+  for (const address of [...addresses, ...addresses])
+    await waitForSuccess('snapshot', 'save', '--address', address);
   await restartArchiver();
-  await waitForSuccess('status', '--archive', archive);
-  await restartConsumer();
 });
 await checkTable('an expired position', /* copies */ 2);
 assert.ok(counts.refused > 0, 'no call was undone');

@@ -1,11 +1,9 @@
 /** One member of the bank's group. The argument has its options as JSON. */
-import { type MemberAddresses, startNode } from '@rsl/node';
+import { type NodeOptions, startNode } from '@rsl/node';
 import { releases } from './bank.ts';
 
-export interface MemberOptions {
-  readonly id: number;
+export interface MemberOptions extends Pick<NodeOptions, 'id' | 'members' | 'snapshots'> {
   readonly release: keyof typeof releases;
-  readonly members: MemberAddresses;
   readonly dataDir: string;
 }
 
