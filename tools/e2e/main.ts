@@ -20,6 +20,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
     'the limits of rsl-server bound the costliest requests',
   ],
   combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],
+  'postgres-mirror': ['postgres-mirror/main.ts', 'the example equals the state after any fault'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   deploy: ['deploy/main.ts', 'the images build, and run as the Compose and Kubernetes files say'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
@@ -45,6 +46,7 @@ const options = `arguments, with their defaults:
   long-scripts    --rounds 5
   worst-requests  parts of the requests' names, --heap-mib 0 --heap-mib 128
   combinations    a part of the combinations' names, --pairs (a sample with every pair)
+  postgres-mirror --absence-seconds 600
   demo            --requests 100000
   windows         a part of the checks' names
   power-loss      --rounds 10, --seed 1
