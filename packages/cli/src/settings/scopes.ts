@@ -18,6 +18,7 @@ const unsharedFlags = new Set([
   'skip-without',
   'without',
   'accept-mismatch-at',
+  'use-machine',
   'allow-remote',
   'role',
   'host',
@@ -26,6 +27,8 @@ const unsharedFlags = new Set([
   'follow',
   'from',
   'through',
+  'start-through',
+  'at',
   'since',
   'until',
   'history --path',
@@ -40,6 +43,7 @@ const unsharedFlags = new Set([
   // These have the same name as a flag of other commands, but a different meaning.
   'inspect log --group',
   'users add --password-file',
+  'status --archive',
   'status --timeout',
   'dashboard --listen',
 ]);

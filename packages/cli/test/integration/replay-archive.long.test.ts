@@ -20,12 +20,14 @@ export const machine = defineMachine({
 const main = `
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger as logger, startNode } from '@rsl/node';
 import { machine } from './machine.js';
 const [cli, address, dataDir, to] = process.argv.slice(2);
+const isNew = !existsSync(dataDir + '/log');
 const node = await startNode({ id: 1, members: { 1: address }, machine, logger, dataDir });
-await node.createGroup();
+if (isNew) await node.createGroup();
 const follow = [cli, 'backup', '--follow', '--to', to, '--address', address];
 const archiver = spawn(process.execPath, follow);
 const slot = await node.commands.charge(1);

@@ -223,12 +223,16 @@ export class ArchiveIndex {
   }
 }
 
-/** True if `directory` is the `snapshots` folder of an archive. */
-export const isArchiveSnapshots = (directory: string): boolean =>
-  basename(directory) === 'snapshots' &&
-  listNames(join(directory, '../log')).some(
-    (name) => isManifestName(name) || parseLogFileName('', name) !== undefined,
-  );
+/** True if `directory` is the `snapshots` folder of an archive whose `log` can be listed. */
+export function isArchiveSnapshots(directory: string): boolean {
+  if (basename(directory) !== 'snapshots') return false;
+  try {
+    const names = listNames(join(directory, '../log'));
+    return names.some((name) => isManifestName(name) || parseLogFileName('', name) !== undefined);
+  } catch {
+    return false; // The caller may have access to the snapshots alone.
+  }
+}
 
 /** Returns undefined if the file that `read` needs is damaged or gone. */
 export function unlessDamaged<T>(read: () => T): T | undefined {
