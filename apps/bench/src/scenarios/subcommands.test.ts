@@ -15,6 +15,7 @@ const names = [
   'allocations',
   'archiver',
   'compare',
+  'history',
   'instructions',
   'pipelining',
   'scaling',

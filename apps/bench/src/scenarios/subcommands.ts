@@ -14,6 +14,7 @@ interface Scenario {
 const loaders = {
   archiver: () => import('./archiver/main.ts'),
   compare: () => import('./compare/main.ts'),
+  history: () => import('./history.ts'),
   scaling: () => import('./scaling/main.ts'),
   allocations: () => import('./allocations.ts'),
   instructions: () => import('./instructions/main.ts'),
@@ -40,6 +41,9 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   addCompareScenario(add);
   addThroughputScenarios(add);
   addTrackerScenario(add);
+  add('history', 'Compares `rsl history` with a replay, and measures its memory.').option(
+    ...smallOption,
+  );
   add(
     'archiver',
     'Measures the lag of an archive and its feed, and their cost to the group.',

@@ -74,7 +74,13 @@ async function runHistory(flags: HistoryFlags): Promise<void> {
     if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
   });
   const options: HistoryOptions = {
-    ...{ archive, dataDir: data, group, releases, follow, sinceMs: since, untilMs: until },
+    archive,
+    dataDir: data,
+    group,
+    releases,
+    follow,
+    sinceMs: since,
+    untilMs: until,
     machine: module?.machine as Machine | undefined,
     store: createStore && ((directory) => createStore((scratch = directory))),
     signal: output.signal,

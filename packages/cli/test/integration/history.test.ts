@@ -81,7 +81,7 @@ async function startArchive({ dataDir, folder }: TestApp, name = 'archive') {
   await log.read(1, log.decidedThrough, (slot, value) => {
     slots.push({ slot, value, outcomes: 0, isSkipped: false });
   });
-  const identity = { group: log.group!, name: log.name };
+  const identity = { group: log.group as string, name: log.name };
   const archive = join(folder, name);
   const writer = await openArchiveWriter(archive, identity);
   onTestFinished(() => writer.close());
@@ -90,7 +90,7 @@ async function startArchive({ dataDir, folder }: TestApp, name = 'archive') {
     append: (through = Infinity, change = (slot: ArchivedSlot) => slot) =>
       writer.append({
         ...identity,
-        membership: log.membership!,
+        membership: log.membership as Any,
         slots: slots.slice(0, through).map(change),
       }),
     /** Leaves a gap up to the node's newest snapshot, and returns its slot. */
@@ -154,7 +154,7 @@ test("lists and searches the calls in a stopped node's log", async () => {
   await history.close();
   expect(() => history.get([])).toThrow('closed');
 
-  const timer = entries.find((entry) => entry.calls[0]?.kind === 'timer')!;
+  const timer = entries.find((entry) => entry.calls[0]?.kind === 'timer') as HistoryEntry;
   const resumed = await readHistory({ dataDir, after: timer.position });
   expect(resumed.get(['tenants', 42, 'units'])).toBe(3);
   expect(await entriesOf(resumed)).toEqual(entries.slice(entries.indexOf(timer) + 1));
@@ -173,11 +173,11 @@ test("lists and searches the calls in a stopped node's log", async () => {
     ['call', { $bigint: '1' }],
     [['list', 0], { $bigint: '1' }],
   ]);
-  const deployMs = entries.findLast((entry) => entry.calls[0]?.kind === 'migration')!.timeMs;
-  const [before, at] = [deployMs - 1, deployMs].map((ms) => new Date(ms).toISOString());
+  const { timeMs }: Any = entries.findLast((entry) => entry.calls[0]?.kind === 'migration');
+  const [before = '', at = ''] = [timeMs - 1, timeMs].map((ms) => new Date(ms).toISOString());
   const path = ['--data', dataDir, '--path', 'tenants.42.units'];
-  expect((await linesOf(...path, '--until', before!)).at(-1).value).toBe(3);
-  expect(values(await linesOf(...path, '--since', at!)).slice(0, 2)).toEqual([
+  expect((await linesOf(...path, '--until', before)).at(-1).value).toBe(3);
+  expect(values(await linesOf(...path, '--since', at)).slice(0, 2)).toEqual([
     ['snapshot', 3],
     ['migration', 30],
   ]);
@@ -188,8 +188,8 @@ test('follows an archive through a deploy, and refuses what it cannot list', asy
   const expected = await entriesOf(await readHistory({ dataDir: app.dataDir }));
   const { addReleases, append, options } = await startArchive(app);
   await addReleases(firstReleases);
-  await append(expected[0]!.slot);
-  const after = expected[2]!.position;
+  await append(expected[0]?.slot);
+  const after = expected[2]?.position;
   expect(await codeOf(readHistory({ ...options, after }))).toMatch(/RSL_INVALID_OPTION.*is ahead/);
   expect(await codeOf(readHistory({ ...options, after: '0123456789abcdef:1' }))).toMatch(
     /RSL_WRONG_STORE.*omit `after`/,
@@ -209,7 +209,7 @@ test('follows an archive through a deploy, and refuses what it cannot list', asy
   await vi.waitFor(() => expect(entries).toEqual(expected.slice(3)), 30_000);
   stop.abort();
   await following;
-  expect(history.unverifiedSlots).toBe(expected.at(-1)!.slot);
+  expect(history.unverifiedSlots).toBe(expected.at(-1)?.slot);
 
   const latest = await readHistory({ ...options, sinceMs: Date.now() });
   const [first, ...others] = await entriesOf(latest);

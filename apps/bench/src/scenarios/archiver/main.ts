@@ -40,7 +40,11 @@ async function placeOrders({ callers, client }: Setup, ms: number, perSecond?: n
 }
 
 /** Starts an archiver on a new folder, and waits until it has caught up. */
-async function startArchiver({ addresses, client, testbed }: Setup) {
+export async function startArchiver({
+  addresses,
+  client,
+  testbed,
+}: Omit<Setup, keyof typeof fullSize>) {
   const directory = mkdtempSync(join(testbed.directory, 'archive-'));
   const server = dirname(createRequire(import.meta.url).resolve('@rsl/server/package.json'));
   const args = ['backup', '--follow', `--to=${directory}`, `--address=${addresses.join()}`];
