@@ -11,6 +11,7 @@ import {
   defineMachine,
   effect,
   restoreBackup,
+  type RslNode,
   silentLogger,
   startNode,
   testMachine,
@@ -152,7 +153,7 @@ test('the status names a voter that does not hold, which sends once it leads', a
   const holder = await group.start(1, [1, 2], { machine, holdEffects: true } as never);
   const sender = await group.start(2, [1, 2], { machine, effects, canLead: false } as never);
   await holder.createGroup();
-  await (holder.commands as any).order(['ann', hourMs], patiently);
+  await (holder as unknown as RslNode<typeof machine>).commands.order(['ann', hourMs], patiently);
   const admin = await connectAdmin({ address: group.address(1), ...patiently });
   onTestFinished(() => admin.close());
   const isNamed = async () =>
