@@ -20,7 +20,7 @@ import { RandomOrders } from '../typed/shop.ts';
 import type { Verdict } from '../verdict.ts';
 import { startArchiver } from './archiver/main.ts';
 
-const fullSize = { calls: 250_000, callers: 256, rounds: 3 };
+const fullSize = { calls: 180_000, callers: 256, rounds: 3 };
 const smallSize = { calls: 1, callers: 8, rounds: 1 };
 const targets = { ratioMin: 0.6, growthMbMax: 4 };
 const workload = { typedLoad: 'orders', store: 'file', isolation: 'inline', inFlight: 1 };
@@ -40,7 +40,7 @@ setInterval(() => {
   gc(), gc();
   const { external, heapUsed } = process.memoryUsage();
   samplesMb.push((heapUsed + external) / 1e6);
-}, 400).unref();
+}, 300).unref();
 process.on('exit', () => {
   const { system, user } = process.cpuUsage();
   writeSync(3, JSON.stringify({ cpuMs: (system + user) / 1e3, samplesMb }));

@@ -46,6 +46,12 @@ test('tracker measures its calls, and delivers each move to two boards', async (
   expect(code).toBe(report.isFast ? 0 : 3);
 });
 
+test('history compares the speed of the history with that of a replay', async () => {
+  const { code, stdout } = await runScenario('history', '--small');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/"historyPerSecond":\d+,"ratio":\d/);
+});
+
 test('archiver measures the lag of the archive and of the feed', async () => {
   const { code, stdout } = await runScenario('archiver', '--small');
   expect(code).toBe(0);
