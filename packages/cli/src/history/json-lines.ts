@@ -37,7 +37,7 @@ export function toJson(value: unknown): unknown {
 export class JsonLines {
   readonly #ended = new AbortController();
   /** Is aborted once nothing more can be written. Its reason is the error of stdout. */
-  readonly signal = this.#ended.signal;
+  readonly signal: AbortSignal = this.#ended.signal;
   #text = '';
   #pendingFlush: NodeJS.Immediate | undefined;
   readonly #onError = (error: Error): void => this.#ended.abort(error);
