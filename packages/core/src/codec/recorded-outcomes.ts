@@ -44,7 +44,7 @@ export const noOutcomes: RecordedOutcomes = {
 };
 
 const headerBytes = 13;
-const slotsPerPage = 1_024;
+export const slotsPerPage = 1_024;
 
 /** The log retains the record until both its slots and `retainThrough` are truncated. */
 export function encodeOutcomes(

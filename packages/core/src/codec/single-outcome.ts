@@ -1,9 +1,6 @@
 /** Lets a replay of any length verify its slots in constant memory. */
 import type { Slot } from '../paxos/slot.ts';
-import type { RecordedOutcomes } from './recorded-outcomes.ts';
-
-/** As in recorded-outcomes.ts. */
-const slotsPerPage = 1_024;
+import { type RecordedOutcomes, slotsPerPage } from './recorded-outcomes.ts';
 
 /** The recorded outcomes of one slot at a time. */
 export class SingleOutcome implements RecordedOutcomes {
