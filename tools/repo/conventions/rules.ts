@@ -316,7 +316,9 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'stream-content.ts',
     ],
     inspect: ['image-layout.ts', 'store'],
+    archive: ['errors.ts', 'image-layout.ts', 'store', 'stream-content.ts'],
     offline: [
+      'archive',
       'empty-state.ts',
       'errors.ts',
       'image-layout.ts',

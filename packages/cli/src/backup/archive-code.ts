@@ -7,7 +7,7 @@ import type { CodeSource } from './load-machine.ts';
 
 const serverAdvice = 'For an archive of the Redis server, run this subcommand with rsl-server';
 
-/** Whoever can write to an archive can put code there, so that code runs only with `releases`. */
+/** Anyone who can write to an archive can put code there, so it runs only with `releases`. */
 export function archiveCodeOf(archive: Archive, releases: string | undefined): CodeSource {
   const own = archive.releasesDirectory;
   async function noCodeError(): Promise<Error> {

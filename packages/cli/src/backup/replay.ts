@@ -206,7 +206,7 @@ function describeCode(options: MachineOptions, result: ReplayResult, own: string
   if (machine === undefined) return undefined;
   if (from === slot) {
     const reason = `because the state is a copy of the snapshot of slot ${slot}`;
-    return `${machine} has executed no slot, ${reason}; see --start-through`;
+    return `${machine} has executed no slot, ${reason}; see \`rsl replay --start-through\``;
   }
   if (useMachine === true)
     return (

@@ -9,7 +9,7 @@ import { openDecidedLog } from '@rsl/log-file/inspect';
 import { type History, type HistoryEntry, readHistory } from '@rsl/node';
 import { type ArchivedSlot, openArchiveWriter } from '@rsl/snapshot/archive';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
-import { openSnapshotFile } from '@rsl/snapshot/src/offline/open-snapshot-file.ts';
+import { openSnapshotFile } from '@rsl/snapshot/src/store/open-snapshot-file.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { storedCounter, store } from '../on-disk.ts';
 

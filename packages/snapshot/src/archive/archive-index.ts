@@ -1,6 +1,6 @@
 /**
  * Lists an archive, and finds the file of each slot by the names alone. Files may overlap, because
- * a merged file exists for a while beside its parts, and for ever in a copy without deletions.
+ * a merged file exists for a while beside its parts, and stays so in a copy without deletions.
  */
 import { basename, join } from 'node:path';
 import { type GroupId, InvalidOptionError, type RslError, type Slot } from '@rsl/core';

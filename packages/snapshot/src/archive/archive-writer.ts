@@ -11,7 +11,7 @@ import {
 } from '@rsl/core/protocol';
 import type { DirectoryLock } from '@rsl/storage/directory-lock';
 import { withStorageErrors } from '../errors.ts';
-import { findExistingFile } from '../offline/find-existing-file.ts';
+import { findExistingFile } from '../store/find-existing-file.ts';
 import { type CopySnapshotOptions, copySnapshot } from '../store/copy-snapshot.ts';
 import { committedPath } from '../store/file-names.ts';
 import { nodeFileSystem } from '../store/file-system.ts';

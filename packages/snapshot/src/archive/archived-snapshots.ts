@@ -3,7 +3,7 @@ import { isRslError, type Slot } from '@rsl/core';
 import { ImageReader } from '@rsl/core/internal';
 import { emptyMembership, sameInitialState } from '@rsl/core/protocol';
 import { checkLayoutIsKnown } from '../image-layout.ts';
-import { openSnapshotFile } from '../offline/open-snapshot-file.ts';
+import { openSnapshotFile } from '../store/open-snapshot-file.ts';
 import { committedPath } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';

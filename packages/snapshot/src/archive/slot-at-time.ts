@@ -51,7 +51,8 @@ export async function findSlotAt(index: ArchiveIndex, timeMs: number): Promise<S
   if (clockMs <= timeMs && timeMs <= endMs) slots.push(lastSlot);
   const time = formatTime(timeMs);
   if (slots[0] === undefined && timeMs > endMs) {
-    const problem = `${time} is after the window of ${directory}, which ends at ${formatTime(endMs)}`;
+    const end = formatTime(endMs);
+    const problem = `${time} is after the window of ${directory}, which ends at ${end}`;
     throw new InvalidOptionError('at', `${problem}; omit the time to get the latest state`);
   }
   if (slots[0] === undefined) {

@@ -23,7 +23,7 @@ export {
   type RewriteSnapshotOptions,
   type StateBytes,
 } from './create-snapshot.ts';
-export { findExistingFile } from './find-existing-file.ts';
+export { findExistingFile } from '../store/find-existing-file.ts';
 export type { OfflineProgress } from './offline-progress.ts';
 export { type BackupContent, readBackup, type ReadBackupOptions } from './read-backup.ts';
 export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';

@@ -24,7 +24,7 @@ import { committedPath } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
-import { openSnapshotFile } from './open-snapshot-file.ts';
+import { openSnapshotFile } from '../store/open-snapshot-file.ts';
 
 /** See the options of the same names in `ReplayOptions`. */
 interface LoadOptions {

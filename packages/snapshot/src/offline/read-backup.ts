@@ -13,7 +13,7 @@ import { isCommittedFileName } from '../store/file-names.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
-import { openSnapshotFile } from './open-snapshot-file.ts';
+import { openSnapshotFile } from '../store/open-snapshot-file.ts';
 
 /** Options for `readBackup`. */
 export interface ReadBackupOptions {

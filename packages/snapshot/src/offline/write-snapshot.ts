@@ -17,7 +17,7 @@ import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { saveImage } from '../service/save-image.ts';
 import { resolveStoreOptions } from '../store/store-options.ts';
-import { findExistingFile } from './find-existing-file.ts';
+import { findExistingFile } from '../store/find-existing-file.ts';
 
 export interface WriteSnapshotOptions {
   /** Created if it does not exist. */

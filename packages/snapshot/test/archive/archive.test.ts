@@ -132,7 +132,7 @@ describe('a damaged file', () => {
     return group;
   }
 
-  const damages: Record<string, (file: string, foreign: string) => void> = {
+  const faults: Record<string, (file: string, foreign: string) => void> = {
     missing: (file) => fs.rmSync(file),
     empty: (file) => fs.truncateSync(file, 0),
     truncated: (file) => fs.truncateSync(file, fs.statSync(file).size - 3),
@@ -144,7 +144,7 @@ describe('a damaged file', () => {
     foreign: (file, foreign) => fs.copyFileSync(foreign, file),
   };
 
-  test.each(Object.entries(damages))('that is %s is named', async (kind, damage) => {
+  test.each(Object.entries(faults))('that is %s is named', async (kind, damage) => {
     const [group, other] = [await createArchive(), await createArchive('0123456789abcdef')];
     const foreignNames = filesOf(other.directory);
     for (const [i, name] of filesOf(group.directory).entries()) {

@@ -21,7 +21,7 @@ import {
 } from '../../src/archive/index.ts';
 import { imageLayout } from '../../src/image-layout.ts';
 import { replay, type ReplayOptions } from '../../src/offline/index.ts';
-import { openSnapshotFile } from '../../src/offline/open-snapshot-file.ts';
+import { openSnapshotFile } from '../../src/store/open-snapshot-file.ts';
 import { writeSnapshot } from '../../src/offline/write-snapshot.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf } from '../offline/decided-log.ts';

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';
 import { restoreBackup } from '../../src/offline/index.ts';
-import { openSnapshotFile } from '../../src/offline/open-snapshot-file.ts';
+import { openSnapshotFile } from '../../src/store/open-snapshot-file.ts';
 import { writeSnapshot } from '../../src/offline/write-snapshot.ts';
 import { streamContent } from '../../src/stream-content.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';

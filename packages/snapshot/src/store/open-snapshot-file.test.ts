@@ -1,6 +1,6 @@
 /** Tests that a snapshot file is closed if its metadata cannot be read. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { nodeFileSystem } from '../store/file-system.ts';
+import { nodeFileSystem } from './file-system.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 
 test('closes the file after a read error', async () => {

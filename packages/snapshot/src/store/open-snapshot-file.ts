@@ -1,9 +1,9 @@
 /** Opens a single snapshot file for reading, without opening the directory as a snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
 import { withStorageErrors } from '../errors.ts';
-import { nodeFileSystem } from '../store/file-system.ts';
-import { isReadable, readMetadata } from '../store/read-metadata.ts';
-import { FileSnapshotReader } from '../store/snapshot-reader.ts';
+import { nodeFileSystem } from './file-system.ts';
+import { isReadable, readMetadata } from './read-metadata.ts';
+import { FileSnapshotReader } from './snapshot-reader.ts';
 
 /** Opens `file` for reading. Rejects with RSL_INVALID_OPTION if it is not a valid snapshot. */
 export async function openSnapshotFile(
