@@ -50,7 +50,8 @@ export function encodeLogFile(from: NewHeader, body: Uint8Array): Uint8Array {
   const { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases } = from;
   const { unrecordedSlots, membership, firstMembership } = from;
   const header = { group, name, firstSlot, lastSlot, writtenAtMs, before, after, resets, releases };
-  return joinRun({ ...header, unrecordedSlots, membership, firstMembership }, body);
+  const whole = { ...header, unrecordedSlots, membership, firstMembership };
+  return joinRun(whole, body);
 }
 
 /** Returns the fields of a header that follow from the slots, and from the clock before them. */

@@ -90,7 +90,7 @@ export class ArchivedGroup {
 
   changeMembership() {
     const { members } = this.membership;
-    this.execute(createStopValue({ members, nextLeader: 1 }));
+    this.execute(createStopValue({ members, nextLeader: 1, cookie: undefined }));
     this.membership = membershipAfterStop(this.membership, this.slot, { members });
   }
 
