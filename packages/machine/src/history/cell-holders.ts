@@ -54,7 +54,7 @@ export class CellHolders {
     return this.#linksUntilRebuild < 0;
   }
 
-  /** Learns all links anew, in one pass over the state. */
+  /** Replaces all links, in one pass over the state. */
   rebuild(root: Cell): void {
     type Place = { readonly cell: Cell; readonly key: unknown; readonly parent?: Place };
     const links = (this.#links = new WeakMap<Cell, Link[]>([[root, []]]));
