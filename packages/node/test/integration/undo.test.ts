@@ -139,7 +139,7 @@ test('gives an effect that a later call now adds an ID of its own', async () => 
   expect([...sent.values()]).not.toContain(resent.get('unknown'));
 });
 
-test("drops the call's timers, and runs the others with their offsets and random numbers", async () => {
+test("drops the call's timers, and keeps the others' offsets and random numbers", async () => {
   const { commands, sees, undo } = await start();
   const atMs = Date.now() + 500;
   const id = await commands.planAt([['wrong'], atMs]);
