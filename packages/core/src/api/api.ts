@@ -177,7 +177,7 @@ export interface ExecutedSlot<C = Uint8Array> {
   /**
    * The commands in execution order; a resent command appears only where it was executed. May be
    * empty, for example if the slot only advanced time or is listed in `skip`. If the commands are
-   * raw bytes, you may keep but not modify them. With a machine from `defineMachine`, the runs of
+   * raw bytes, they can be kept but not modified. With a machine from `defineMachine`, the runs of
    * timers come first, with `isTimer`, and a call that has failed has the code of its `error`.
    */
   readonly commands: readonly C[];

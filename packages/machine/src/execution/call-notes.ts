@@ -1,4 +1,4 @@
-/** What a slot has run besides its commands, and which calls have failed; see `SlotNotes`. */
+/** What a slot has run apart from its commands, and which calls have failed; see `SlotNotes`. */
 import type { ExecutedHook, SlotNotes } from '@rsl/core';
 import type { ExecutedCall, MachineCodec } from '../codec/machine-codec.ts';
 import { payloadOf, type WorkItem } from '../work/work-item.ts';

@@ -29,7 +29,7 @@ function tryCopy(value: unknown): unknown {
   }
 }
 
-/** Bounds the fast way to copy, which would follow a cycle for ever. */
+/** Bounds the fast way to copy, which would follow a cycle forever. */
 const copiedObjectsMax = 256;
 let objectsLeft = 0;
 
