@@ -25,10 +25,6 @@ export class SnapshotCopier {
   #retryAtMs = 0;
   #corrupt: { readonly member: number; readonly slot: Slot } | undefined;
   #forcedAtMs = -Infinity;
-  /** The source's newest snapshot, and when it was first seen, which is about when it was saved. */
-  #stored = { slot: 0, seenAtMs: 0 };
-  /** When the archive's newest snapshot was saved, if that is known. */
-  #savedAtMs: number | undefined;
 
   constructor(writer: ArchiveWriter, reporter: Reporter, signal: AbortSignal) {
     this.#writer = writer;
@@ -43,9 +39,7 @@ export class SnapshotCopier {
 
   /** Starts a copy in the background, if one is due. Call while the archive is up to date. */
   poll(from: Candidate): void {
-    const [nowMs, { snapshot }] = [Date.now(), from.status];
-    if (snapshot !== undefined && snapshot.slot !== this.#stored.slot)
-      this.#stored = { slot: snapshot.slot, seenAtMs: nowMs };
+    const nowMs = Date.now();
     const kind = this.#running || nowMs < this.#retryAtMs ? undefined : this.#findDue(from, nowMs);
     if (kind === undefined) return;
     this.#running = this.#copy(from, kind)
@@ -73,8 +67,7 @@ export class SnapshotCopier {
     if (hasNewer && (lastSnapshot === undefined || logBytesSinceSnapshot > snapshot.bytes))
       return 'stored';
     // Retention can delete old data only once there is a later snapshot.
-    if (nowMs - (this.#savedAtMs ?? lastSnapshot?.copiedAtMs ?? -Infinity) < dayMs)
-      return undefined;
+    if (nowMs - (lastSnapshot?.timeMs ?? -Infinity) < dayMs) return undefined;
     // Force a save at most daily, because it makes the member delete an older snapshot.
     if (nowMs - this.#forcedAtMs >= dayMs) return 'new';
     return hasNewer ? 'stored' : undefined;
@@ -96,7 +89,6 @@ export class SnapshotCopier {
     try {
       signal.throwIfAborted();
       const meta = await this.#open(node, kind).catch(rejectAsSource);
-      const savedAtMs = meta.slot === this.#stored.slot ? this.#stored.seenAtMs : Date.now();
       const read = (offset: number): Promise<Uint8Array> =>
         node.call('snapshot.read', { offset }, pollOptions).catch((error: unknown) => {
           if (isRslError(error, 'RSL_SNAPSHOT_CORRUPT'))
@@ -104,7 +96,6 @@ export class SnapshotCopier {
           return rejectAsSource(error);
         });
       await this.#writer.addSnapshot({ meta, read, signal });
-      this.#savedAtMs = kind === 'new' ? Date.now() : savedAtMs;
       this.#reporter.say(`copied the snapshot of slot ${meta.slot} (${formatBytes(meta.bytes)})`);
     } finally {
       signal.removeEventListener('abort', close);

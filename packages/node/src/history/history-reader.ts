@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidOptionError, isRslError, RslError, type Slot } from '@rsl/core';
 import { absent, type ChangeRecorder, createCallProxy } from '@rsl/machine/internal';
-import type { Archive } from '@rsl/snapshot/archive';
+import { Archive } from '@rsl/snapshot/archive';
 import type { History, HistoryEntry, HistoryOptions, StatePath } from './api.ts';
 import { explainMissingRelease, releasesOf } from './history-machine.ts';
 import {
@@ -132,7 +132,8 @@ export class HistoryReader implements History {
             await this.#awaitRelease(error, replay);
             continue;
           }
-          if (follow !== true || last !== undefined) return;
+          if (last !== undefined) return;
+          if (follow !== true) return log instanceof Archive ? log.checkEnd() : undefined;
         }
         await this.#awaitSlots();
       }

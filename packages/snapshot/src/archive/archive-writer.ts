@@ -155,7 +155,8 @@ export class ArchiveWriter {
     const index = this.#index;
     const meta = await withSnapshot(openArchivedSnapshot(index, slot), async ({ meta }) => meta);
     const copiedAtMs = fs.statSync(committedPath(index.snapshotsDirectory, slot)).mtimeMs;
-    this.#lastSnapshot = { meta, copiedAtMs };
+    const { timeMs } = await imageHeaderAt(index, slot);
+    this.#lastSnapshot = { meta, timeMs: Math.min(timeMs, copiedAtMs) };
     index.update();
     this.#logBytesSinceSnapshot = 0;
     for (const { file, firstSlot, lastSlot } of index.segments(slot + 1, this.#lastSlot)) {
@@ -171,8 +172,8 @@ export class ArchiveWriter {
     return this.#lastSlot;
   }
 
-  /** The newest snapshot, and when it was copied. */
-  get lastSnapshot(): { readonly meta: SnapshotMeta; readonly copiedAtMs: number } | undefined {
+  /** The newest snapshot, and the time of its state, or of its copy if the clock was ahead. */
+  get lastSnapshot(): { readonly meta: SnapshotMeta; readonly timeMs: number } | undefined {
     return this.#lastSnapshot;
   }
 

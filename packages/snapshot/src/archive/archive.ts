@@ -1,9 +1,10 @@
 /** Reads the slots of an archive, as a log that `replay` takes. */
 import fs from 'node:fs';
+import { join } from 'node:path';
 import { type GroupId, InvalidOptionError, type Membership, type Slot } from '@rsl/core';
 import { checkPath, type DecidedLog } from '@rsl/core/protocol';
-import { expiredError, gapError, isDamage, isVanished } from './archive-errors.ts';
-import type { FileContent, LogFile } from './archive-files.ts';
+import { damageError, expiredError, gapError, isDamage, isVanished } from './archive-errors.ts';
+import { type FileContent, type LogFile, stopBefore } from './archive-files.ts';
 import { ArchiveIndex, unlessDamaged } from './archive-index.ts';
 import { type ArchiveStatus, type ArchiveStatusOptions, readStatus } from './archive-status.ts';
 import { findSlotAt } from './slot-at-time.ts';
@@ -165,6 +166,15 @@ export class Archive implements DecidedLog {
     if (gap === undefined) throw index.holeError(slot);
     const { firstSlot, lastSlot } = index.headerOf(gap);
     throw gapError(this.location, firstSlot, lastSlot);
+  }
+
+  /** Throws unless a manifest says where the archive ends. An interrupted copy may have none. */
+  checkEnd(): void {
+    const { lastSlot, logDirectory, manifest } = this.#index;
+    if (manifest !== undefined) return;
+    const problem = `is missing or corrupt, so slots after ${lastSlot} may be missing too`;
+    const alternative = stopBefore({ firstSlot: lastSlot + 1, lastSlot });
+    throw damageError(join(logDirectory, 'manifest-*.json'), problem, alternative);
   }
 
   /** True if there are files for all the slots `from` … `through`, with no gap. */

@@ -1,6 +1,7 @@
 /** Rebuilds the state at a given slot from an archive, or from a stopped replica's files. */
 import { InvalidOptionError, type ReleaseId, RslError, type Slot } from '@rsl/core';
 import { checkOptionNames, type OptionNames, type SnapshotMeta } from '@rsl/core/protocol';
+import { Archive } from '../archive/archive.ts';
 import { imageLayout } from '../image-layout.ts';
 import {
   writeInitialState,
@@ -98,6 +99,7 @@ async function replayOnOpenMachine(
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw new InvalidOptionError(name, 'expected a function');
   const { log, to } = options;
+  if (options.through === undefined && log instanceof Archive) log.checkEnd();
   const { replayer, through } = await startReplay(options, options.through);
   await replayer.executeThrough(through);
   await options.beforeSave?.();

@@ -54,6 +54,17 @@ describe('a replay', () => {
     }
   });
 
+  test('takes no interrupted copy for the whole archive', async () => {
+    const group = await ArchivedGroup.open();
+    await group.writeFiles(3);
+    // A tool that copies in the order of the names leaves the manifests for last.
+    const copy = copyOf(group.directory, slotFilesOf(group.directory).slice(0, 2));
+    const error = failure('RSL_LOG_CORRUPT', 'manifest-*.json is missing');
+    await expect(replayArchive(copy)).rejects.toMatchObject(error);
+    await expect(replayArchive(copy)).rejects.toThrow('--through 4');
+    expect(await replayArchive(copy, { through: 4 })).toMatchObject({ slot: 4 });
+  });
+
   test('verifies each slot, and counts those without a record', async () => {
     const group = await ArchivedGroup.open();
     for (let i = 0; i < 4; i += 1) group.write();
@@ -350,4 +361,14 @@ describe('a writer', () => {
     expect((await replayArchive(directory)).entries).toEqual(group.states.get(4));
     expect(fs.readdirSync(directory).filter((name) => name.endsWith('.tmp'))).toEqual([]);
   });
+});
+
+test('dates the newest snapshot by its content, also after a restart', async () => {
+  const group = await ArchivedGroup.open();
+  await group.writeFiles(1);
+  await group.snapshot();
+  await group.writer.close();
+  group.writer = await group.openWriter();
+  // The archiver saves the next one a day later, and only that lets erased data expire.
+  expect(group.writer.lastSnapshot?.timeMs).toBe(startMs + 2_000);
 });
