@@ -48,6 +48,8 @@ export interface CallChooser {
   dueTimers(timeMs: number): Iterable<{ readonly timer: WorkItem; readonly offset: number }>;
   /** The `context.offset` of the slot's first command. */
   readonly firstOffset: number;
+  /** Replaces `CallLog.hookNumber` for the hook that has started. */
+  readonly hookNumber: number | undefined;
   /** Follows `onStart` of a command's call. If it returns false, the call ends without a trace. */
   mayRun(): boolean;
 }
@@ -59,6 +61,8 @@ export class CallLog {
   chooser: CallChooser | undefined;
   /** The `context.offset` of the latest slot's first command. */
   firstOffset = 0;
+  /** The position of the latest hook among those of its slot, which seeds its random numbers. */
+  hookNumber = 0;
   readonly #codec: MachineCodec;
   #slot: Slot = 0;
   #count = 0;

@@ -363,8 +363,10 @@ export class CommandRunner {
     if (this.#endedSessionCount === 0)
       this.#releases.history.add('(the hook sessionEnded)', slot.slot);
     this.#active.copies.watchdog?.onHandler(sessionHook, /* isTimed */ true);
+    this.#endedSessionCount += 1;
+    this.#calls.hookNumber = this.#calls.chooser?.hookNumber ?? this.#endedSessionCount;
     // Commands use the streams from 0 on, and migrations the even negative ones.
-    enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
+    enterHandler(sessionHook, slot, 1 - 2 * this.#calls.hookNumber);
     checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));
   }
 

@@ -11,6 +11,8 @@ export interface RecordedCall {
   /** The encoded result. Undefined if the call has failed, or nothing will be compared. */
   result?: Uint8Array | undefined;
   writeCount?: number | undefined;
+  /** See `CallLog.hookNumber`. */
+  hookNumber?: number;
   error?: CallError;
   /** What is left pending of a timer or a hook that has failed. */
   failedItem?: WorkItem | undefined;

@@ -44,6 +44,7 @@ export class SlotRecorder implements CallObserver, WorkTracer {
 
   onResult(result: unknown, writeCount?: number): void {
     const running = this.#end();
+    if (running.call.kind === 'hook') running.hookNumber = this.#machine.calls.hookNumber;
     if (running.call.slot < this.#resultsFrom) return;
     running.result = packTokens(this.#machine.codec.tokensOfResult(resultKinds.value, result));
     running.writeCount = writeCount;

@@ -32,6 +32,8 @@ interface RepeaterOptions {
 type DueTime = HeapElement & Pick<WorkItem, 'dueAtMs' | 'id'>;
 
 export class SlotRepeater implements CallObserver, CallChooser, WorkTracer {
+  /** Nothing delivers the effects that only this instance adds, so they would fill a backlog. */
+  readonly ignoresBacklogs = true;
   readonly #machine: RunningMachine;
   readonly #options: RepeaterOptions;
   readonly #own: SlotRecorder;
@@ -57,6 +59,10 @@ export class SlotRepeater implements CallObserver, CallChooser, WorkTracer {
 
   get firstOffset(): number {
     return this.#options.original.calls.firstOffset;
+  }
+
+  get hookNumber(): number | undefined {
+    return this.#before?.hookNumber;
   }
 
   *dueTimers(timeMs: number): Generator<{ timer: WorkItem; offset: number }, void, void> {

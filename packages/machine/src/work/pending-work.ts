@@ -79,6 +79,8 @@ export interface WorkListener {
 
 /** Lets an offline tool follow the IDs of items, and choose them. */
 export interface WorkTracer {
+  /** If true, a full backlog refuses no call. */
+  readonly ignoresBacklogs?: boolean;
   /** Returns the ID for a new item, which so far has the next one in line. */
   idFor(item: WorkItem): number;
   onRemoved(id: number): void;

@@ -155,7 +155,8 @@ export class StagedWork {
     throw new RslError('RSL_INVALID_MACHINE', `${problem}; use them earlier`);
   }
 
-  #refuse(backlog: string | null): never {
+  #refuse(backlog: string | null): void {
+    if (this.#work.tracer?.ignoresBacklogs === true) return;
     if (this.fullBacklog === undefined) this.fullBacklog = backlog;
     throw backlogFullError(backlog);
   }

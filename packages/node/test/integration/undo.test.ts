@@ -21,10 +21,20 @@ const billing = defineMachine({
     credit: new Map<string, number>(),
     timers: new Map<string, number>(),
     seen: [] as unknown[],
+    broken: new Set<string>(),
   }),
-  effects: { webhook: effect<string>() },
+  effects: { webhook: effect<string>(), notice: effect<number>({ backlogMax: 2 }) },
   timers: { remind: timer<string>() },
+  sessionEnded({ broken, seen }, session, { random }) {
+    if (broken.has(session)) throw new Error('a bug in the hook');
+    seen.push(random());
+  },
   commands: {
+    count({ credit, seen }, n: number, { effects }) {
+      if (!credit.has('muted')) effects.notice(n);
+      seen.push(n);
+    },
+    breakHook: ({ broken }, session: string) => void broken.add(session),
     set({ credit }, [name, cents]: [string, number], { effects, offset, slot }) {
       credit.set(name, cents);
       effects.webhook(`set ${name}`);
@@ -70,12 +80,13 @@ async function start() {
       if (isStuck && text.includes('stuck')) throw new Error('the receiver is down');
     };
     const dataDir = join(folder, name);
-    const node = await startNode({ machine: billing, effects: { webhook }, dataDir, logger });
+    const effects = { webhook, notice: async () => {} };
+    const node = await startNode({ machine: billing, effects, dataDir, logger });
     onTestFinished(() => node.close());
     const drain = () =>
       vi.waitFor(() => {
-        const { failing, pending } = node.replica.status().effects[0] as never;
-        expect(pending).toBe(isStuck ? failing : 0);
+        for (const { failing, pending } of node.replica.status().effects)
+          expect(pending).toBe(isStuck ? failing : 0);
       }, 20_000);
     return { node, sent, drain };
   };
@@ -139,6 +150,13 @@ test('gives an effect that a later call now adds an ID of its own', async () => 
   expect([...sent.values()]).not.toContain(resent.get('unknown'));
 });
 
+test('keeps the later calls, even if their new effects exceed the backlog', async () => {
+  const { commands, undo } = await start();
+  const id = await commands.set(['muted', 0]);
+  for (const n of [1, 2, 3, 4]) await commands.count(n);
+  expect((await undo(id)).after.seen).toEqual([1, 2, 3, 4]);
+});
+
 test("drops the call's timers, and keeps the others' offsets and random numbers", async () => {
   const { commands, sees, undo } = await start();
   const atMs = Date.now() + 500;
@@ -149,6 +167,17 @@ test("drops the call's timers, and keeps the others' offsets and random numbers"
   const { after, before, resent } = await undo(id);
   expect(after).toEqual({ ...before, seen: before.seen.slice(1) });
   expect([...resent]).toEqual([]);
+});
+
+test('gives a hook its random numbers, even if an earlier one in its slot has failed', async () => {
+  const { commands, node, undo } = await start();
+  const sessions = [await node.replica.openSession(), await node.replica.openSession()] as const;
+  await commands.breakHook(sessions[0].id);
+  const id = await commands.set(['wrong', 1]);
+  await Promise.all(sessions.map((session) => session.close()));
+  const { after, before } = await undo(id);
+  expect(before.seen).toHaveLength(1);
+  expect(after.seen).toEqual(before.seen);
 });
 
 test('runs a timer that the call has canceled', async () => {
