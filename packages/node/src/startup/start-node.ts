@@ -146,13 +146,8 @@ export async function assembleNode(
     if (ownsLog) finishDirectory(dataDir, log, logger);
     if (isLocal && ownsLog) await startLocalGroup(node, { ...options, dataDir }, logger);
     const administer = createAdministration(node, members, logger, dataDir);
-    node.clients = await serve(replica, network, {
-      administer,
-      clock,
-      logger,
-      stateMachine,
-      users,
-    });
+    const gateway = { administer, clock, logger, stateMachine, users };
+    node.clients = await serve(replica, network, gateway);
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)
