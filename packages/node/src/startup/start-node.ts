@@ -145,9 +145,8 @@ export async function assembleNode(
   await finishStart(node, async () => {
     if (ownsLog) finishDirectory(dataDir, log, logger);
     if (isLocal && ownsLog) await startLocalGroup(node, { ...options, dataDir }, logger);
-    const administer = createAdministration(node, members, logger, dataDir);
-    const gateway = { administer, clock, logger, stateMachine, users };
-    node.clients = await serve(replica, network, gateway);
+    const gateway = { administer: createAdministration(node, members, logger, dataDir), clock };
+    node.clients = await serve(replica, network, { ...gateway, logger, stateMachine, users });
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)
