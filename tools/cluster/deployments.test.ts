@@ -69,8 +69,9 @@ test('accepts the commands and the variables for Kubernetes', async () => {
 
 test("accepts the archiver's commands and settings", async () => {
   const unit = readDeployFile('systemd/rsl-archiver.service').replaceAll('\\\n', '');
-  const start = /^ExecStart=.*/m.exec(unit)?.[0].replace('/etc/rsl', deployPath('systemd'));
-  expect(await accept(argumentsIn(start))).toBe('backup');
+  const start = argumentsIn(/^ExecStart=.*/m.exec(unit)?.[0]);
+  const inCheckout = start.map((word) => word.replace('/etc/rsl', deployPath('systemd')));
+  expect(await accept(inCheckout)).toBe('backup');
 
   const statefulSet = parseAllDocuments(readDeployFile('kubernetes/archiver.yaml'))[1]?.toJS();
   const [{ args, env }] = statefulSet.spec.template.spec.containers;

@@ -96,7 +96,8 @@ test('a command gets its slot and its offset, in which failed commands count', a
     replicaOf(1)
       .propose({ name })
       .catch(() => 'failed');
-  await call('locate');
+  // Calls share a slot only once their handlers have been timed.
+  for (const name of ['locate', 'reject']) await call(name);
   const slot = replicaOf(1).executedThrough + 1;
   const results = await Promise.all(['locate', 'reject', 'locate'].map(call));
   expect(results).toEqual([`${slot}.0`, 'failed', `${slot}.2`]);

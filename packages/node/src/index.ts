@@ -65,6 +65,7 @@ export type {
   GroupSettings,
   Logger,
   Member,
+  PeerAddress,
   ProposeOptions,
   Replica,
   ReplicaId,
