@@ -17,7 +17,7 @@ const source = `import { defineMachine } from '@rsl/node';
   export const machine = defineMachine({
     module: import.meta.url,
     state: () => ({}),
-    commands: { run: () => 'done', hang: () => ${spin}() },
+    commands: { run: () => 'done', hang: (_, isQuick) => isQuick || ${spin}() },
   });`;
 
 const mainOf = (file: string, options: object): string => `import { startHost } from '@rsl/node';
@@ -26,7 +26,8 @@ const mainOf = (file: string, options: object): string => `import { startHost } 
   const node = await host.startNode({ group: 'stuck', machine, slotTimeoutMs: 1_000 });
   if (process.argv[2] === 'first') {
     await node.createGroup();
-    await node.commands.run();
+    // Calls share a slot only once they are known to be quick.
+    for (let i = 0; i < 20; i += 1) await node.commands.hang(await node.commands.run());
     await Promise.all([node.commands.run(), node.commands.hang()]);
   }`;
 

@@ -1,6 +1,6 @@
 /** Implements `History`: yields the slots of a replay one by one, and waits for further ones. */
 import fs from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import { InvalidOptionError, isRslError, RslError, type Slot } from '@rsl/core';
 import { absent, type ChangeRecorder, createCallProxy } from '@rsl/machine/internal';
 import { Archive } from '@rsl/snapshot/archive';
@@ -163,7 +163,7 @@ export class HistoryReader implements History {
 
   async #awaitSlots(): Promise<void> {
     const archive = this.#source.log as Archive;
-    for (const known = archive.decidedThrough; !this.#hasEnded; await sleep(pollMs)) {
+    for (const known = archive.decidedThrough; !this.#hasEnded; await timers.setTimeout(pollMs)) {
       await archive.refresh();
       if (archive.decidedThrough > known) return;
     }
@@ -182,7 +182,7 @@ export class HistoryReader implements History {
     for (let ms = 0; this.#listReleases() === this.#releaseNames; ms += pollMs) {
       if (this.#hasEnded) return;
       if (ms >= releaseWaitMs) throw error;
-      await sleep(pollMs);
+      await timers.setTimeout(pollMs);
     }
     // The failed slot is not counted, because it has not executed.
     const { unverifiedSlots } = this;

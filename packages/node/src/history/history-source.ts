@@ -1,5 +1,5 @@
 /** Opens the log that a history reads, and chooses the slot at which the history starts. */
-import { existsSync, statSync } from 'node:fs';
+import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, LogTruncatedError, RslError, type Slot } from '@rsl/core';
 import { type DecidedLog, LogClock, zeroBallot } from '@rsl/core/protocol';
@@ -25,14 +25,14 @@ export async function openSource(
   givenLog: DecidedLog | undefined,
 ): Promise<HistorySource> {
   if (dataDir === undefined) return { log: await openArchive(archive as string) };
-  const isHost = existsSync(join(dataDir, 'groups'));
+  const isHost = fs.existsSync(join(dataDir, 'groups'));
   if (isHost && group === undefined)
     throw new InvalidOptionError('group', `required, because ${dataDir} belongs to a host`);
   const directory = isHost ? groupDirectoryOf(dataDir, group as string) : dataDir;
   const log =
     givenLog ?? (await openDecidedLog(findLog(dataDir), isHost ? { group: group as string } : {}));
   const snapshots = join(directory, 'snapshots');
-  return { log, directory, ...(existsSync(snapshots) && { snapshots }) };
+  return { log, directory, ...(fs.existsSync(snapshots) && { snapshots }) };
 }
 
 function findLog(dataDir: string): string {
@@ -42,7 +42,7 @@ function findLog(dataDir: string): string {
     throw new InvalidOptionError('dataDir', `${dataDir} has no log; ${advice}`);
   }
   const path = resolve(dataDir, location);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path;
+  if (fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path;
   const advice = 'use `rsl history --data`, or read an archive';
   throw new InvalidOptionError('dataDir', `the log in ${location} is no file log; ${advice}`);
 }

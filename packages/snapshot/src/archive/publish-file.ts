@@ -1,5 +1,5 @@
 /** Adds files to an archive, so that each appears whole or not at all. */
-import { randomBytes } from 'node:crypto';
+import crypto from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { ReleaseId } from '@rsl/core';
 import { releaseSwitchedToBy } from '@rsl/core/internal';
@@ -14,7 +14,7 @@ export const isDraftName = (name: string): boolean => /^[0-9a-f]{16}\.tmp$/.test
 
 /** Resolves once the file is durable. */
 export function publishFile(index: ArchiveIndex, path: string, bytes: Uint8Array): Promise<void> {
-  const draft = join(index.directory, `${randomBytes(8).toString('hex')}.tmp`);
+  const draft = join(index.directory, `${crypto.randomBytes(8).toString('hex')}.tmp`);
   return withStorageErrors(path, async () => {
     try {
       const file = await nodeFileSystem.open(draft, 'create');

@@ -12,8 +12,9 @@ const machine = `import { defineMachine, onDisk } from '@rsl/node';
     state: onDisk(),
     migrate: { 2: (db) => db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY)') },
     commands: {
-      add: (db) => db.get('INSERT INTO t VALUES (NULL) RETURNING id').id,
-      hang(db) {
+      add: (db, isIdle) => isIdle || db.get('INSERT INTO t VALUES (NULL) RETURNING id').id,
+      hang(db, isIdle) {
+        if (isIdle) return;
         db.run('INSERT INTO t VALUES (NULL)');
         db.get('WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 1 FROM r) SELECT count(*) FROM r');
       },
@@ -27,8 +28,11 @@ const main = `import { startNode } from '@rsl/node';
   const store = () => new SqliteStore(dataDir + '/state.sqlite');
   const log = { segmentBytes: 256 * 1024 };
   const node = await startNode({ machine, dataDir, store, log, skip: slots.map(Number) });
-  const call = (name) => node.commands[name](undefined, { timeoutMs: 60_000 });
-  console.log(...(await Promise.all(commands.split(',').map(call))));
+  const call = (name, isIdle) => node.commands[name](isIdle, { timeoutMs: 60_000 });
+  const names = commands.split(',');
+  // Calls share a slot only once they are known to be quick.
+  if (names.length > 1) for (let i = 0; i < 40; i += 1) await call(names[i % 2], true);
+  console.log(...(await Promise.all(names.map((name) => call(name)))));
   await node.close();`;
 
 async function createAppWithRow(): Promise<TestApp> {

@@ -65,20 +65,6 @@ test.each(Object.entries(callers))('%ss on a follower do not wait for ticks', as
   expect(clock.nowMs() - startMs).toBeLessThan(100);
 });
 
-test('commands that arrive while a small batch is undecided share the next slot', async () => {
-  await proposeOneByOne(1);
-  const before = leader.executedThrough;
-  cluster.shouldDeliver = (_, to) => to !== leader.id;
-  const results = Array.from({ length: 8 }, () => leader.propose(bytesOf('a')));
-  for (let i = 0; i < 5; i += 1) {
-    results.push(leader.propose(bytesOf('a')));
-    await advance(1);
-  }
-  cluster.shouldDeliver = () => true;
-  await Promise.all(results);
-  expect(leader.executedThrough - before).toBe(2);
-});
-
 test('an idle group ticks only for its heartbeats and periodic checks', async () => {
   for (const replica of [leader, follower]) replica.metrics({ reset: true });
   await advance(1_000);
