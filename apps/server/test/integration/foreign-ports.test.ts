@@ -119,6 +119,9 @@ async function dialAsMember(address: string, options = {}) {
   };
 }
 
+/** Member 9 is not in the group, which therefore closes the link soon after the handshake. */
+const passedHandshake = /^(admitted|does not admit this replica)$/;
+
 async function askOverHttp(address: string, path = '/status', headers = {}) {
   const response = await fetch(`http://${address}${path}`, { headers });
   const body = await response.text();
@@ -281,7 +284,7 @@ describe('another account', () => {
       async () => ({ tls: { ...(await tlsOf(1)), mode: 'dial-tls' as const } }),
       /own account/,
     ],
-    ['with allowPlaintext', async () => ({ allowPlaintext: true }), /^admitted/],
+    ['with allowPlaintext', async () => ({ allowPlaintext: true }), passedHandshake],
   ])('dials as a member %s', async (_, options, outcome) => {
     const relay = await relayAsOtherAccount((await startGroup(await options())).address);
     await expect.poll(await dialAsMember(relay, { allowPlaintext: true }), wait).toMatch(outcome);
@@ -289,7 +292,9 @@ describe('another account', () => {
 
   test('is admitted as a member with TLS', async () => {
     const relay = await relayAsOtherAccount((await startGroup({ tls: await tlsOf(1) })).address);
-    await expect.poll(await dialAsMember(relay, { tls: await tlsOf(9) }), wait).toBe('admitted');
+    await expect
+      .poll(await dialAsMember(relay, { tls: await tlsOf(9) }), wait)
+      .toMatch(passedHandshake);
   });
 
   test.each([
