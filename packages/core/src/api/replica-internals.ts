@@ -12,6 +12,11 @@ export interface ReplicaInternals {
   readonly multicalls: MulticallTarget;
   readonly reports: ReportChannel;
   /**
+   * Calls `listener` once, when a command is next queued on this replica, in place of any earlier
+   * listener. It must not propose, but a microtask may, and that command then shares the slot.
+   */
+  onNextCommand(listener: () => void): void;
+  /**
    * Like `Replica.barrier`, but then runs `query` in its turn, and resolves with its result.
    * Unless `level` is `local`, the result or error first waits for `Replica.confirm`.
    * Rejects with RSL_OVERLOADED if too many queries wait for their turn.

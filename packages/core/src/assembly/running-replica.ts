@@ -164,6 +164,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
         send: (to, text) => this.#sendReport(to, text),
         listen: (listener) => void this.on('report', listener),
       },
+      onNextCommand: (listener) => void (this.#scheduler.onNextCommand = listener),
       query: (level, options, query) => queries.run(level, options, query),
       readLog: async (range) => {
         checkInteger('through', range.through, range.from, this.executedThrough);

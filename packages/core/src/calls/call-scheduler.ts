@@ -67,6 +67,8 @@ export class CallScheduler implements ProposalSink {
   readonly commands: ProposalQueue;
   readonly barriers: ReadBarriers;
   readonly answers: AnswerGate;
+  /** See `ReplicaInternals.onNextCommand`. */
+  onNextCommand: (() => void) | undefined;
   readonly #host: CallSchedulerHost;
   readonly #stateMachine: StateMachine;
   readonly #overload: OverloadMonitor;
@@ -121,6 +123,8 @@ export class CallScheduler implements ProposalSink {
     try {
       const first = this.commands.add(commands, listener, deadlineMs, tag ?? this.#tagOf(commands));
       engine.wake();
+      this.onNextCommand?.();
+      this.onNextCommand = undefined;
       return first;
     } catch (error) {
       if (error instanceof OverloadedError)

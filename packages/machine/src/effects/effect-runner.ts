@@ -17,7 +17,8 @@ import { WorkLog } from './work-log.ts';
 
 /** The part of a replica that is needed to run effects. */
 export interface EffectReplica
-  extends Pick<Replica, 'barrier' | 'confirm' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
+  extends Pick<Replica, 'barrier' | 'confirm' | 'ended' | 'limits' | 'proposeMany' | 'status'>,
+    Partial<Pick<Replica, 'internals'>> {
   /** Proposes the commands that an effect's function calls. */
   readonly propose: Replica<Invocation, unknown>['propose'];
   /** Adds a listener, as `Replica.on` does. */

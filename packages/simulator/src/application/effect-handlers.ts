@@ -83,6 +83,7 @@ export class EffectHandlers {
     const commandBytesMax = replica.limits.commandBytesMax - prefix(new Uint8Array(0)).length;
     return {
       ended: replica.ended,
+      internals: replica.internals,
       limits: { ...replica.limits, commandBytesMax },
       status: () => replica.status(),
       on: (event, listener) => replica.on(event, listener),

@@ -334,6 +334,8 @@ export class SnapshotFetcher {
       this.#missingBytes = state.copy.meta.bytes - response.bytes;
     switch (response.kind) {
       case 'copying':
+        // The next tick would cancel the copy, and drop the chunks that are requested now.
+        if (this.#target.isObsolete) return this.#cancel(nowMs, out);
         return state.copy.onFileOpened(response.bytes, nowMs, out);
       case 'written':
         this.#noSourceSinceMs = nowMs;

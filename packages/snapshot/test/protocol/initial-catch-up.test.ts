@@ -190,3 +190,14 @@ test('cancels the download if its own vote supplies the first slot', () => {
   expect(fetchStateOf(joiner.wrapper)).toBe('idle');
   expect(joiner.request()).toEqual(['learn-request']);
 });
+
+test('requests no chunk if the slot has arrived while the file was being opened', () => {
+  const joiner = new Joiner().startDownload();
+  joiner.inner.decide(1);
+  const response = { kind: 'copying', bytes: 0, requestId: joiner.requestId } as const;
+  const effects = joiner.step({ kind: 'snapshot-response', response });
+  expect(effects.filter((effect) => 'message' in effect)).not.toContainEqual(
+    expect.objectContaining({ message: expect.objectContaining({ kind: 'get' }) }),
+  );
+  expect(fetchStateOf(joiner.wrapper)).toBe('idle');
+});

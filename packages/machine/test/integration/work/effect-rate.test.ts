@@ -184,3 +184,18 @@ test.each(['new', 'inherited'])('a %s effect starts only once it is confirmed', 
   await wait(1_000);
   expect(sent).toEqual([1, 2, 3]);
 });
+
+test("a success shares the next command's slot, or gets its own if none comes", async () => {
+  const { commands, group, leader, pending, run } = await startGroup(2);
+  await run(() => {});
+  // The first call of each kind fills a batch.
+  await commands.send(1);
+  await until('no effect to be pending', () => pending() === 0);
+  const slotBefore = group.replica(leader).executedThrough;
+  for (let i = 0; i < 20; i += 1) {
+    await commands.send(1);
+    await wait(3);
+  }
+  await until('no effect to be pending', () => pending() === 0);
+  expect(group.replica(leader).executedThrough - slotBefore).toBe(21);
+});
