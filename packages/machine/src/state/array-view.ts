@@ -28,6 +28,26 @@ function indexOf(key: string): number {
   return String(index) === key && index < 2 ** 32 - 1 ? index : -1;
 }
 
+/** In place of a key: the element at `indexed.index`. */
+const elementKey = Symbol('element');
+/** Holds the proxies of the last two arrays of which an element was read by an ordinary key. */
+const indexed = { index: 0, last: arrayTarget as unknown, previous: arrayTarget as unknown };
+
+/**
+ * Returns a key for reading `object[index]` at once. V8 passes a symbol to a proxy five times as
+ * fast as a number, for which it leaves compiled code.
+ */
+export function toElementKey(object: unknown, index: number): number | symbol {
+  if (object !== indexed.last && object !== indexed.previous) return index;
+  if ((index & 0x3fff_ffff) !== index) return index;
+  indexed.index = index | 0;
+  return elementKey;
+}
+
+export function forgetIndexedArrays(): void {
+  indexed.last = indexed.previous = arrayTarget;
+}
+
 const toInteger = (value: unknown): number => Math.trunc(Number(value)) || 0;
 
 function toStart(value: unknown, length: number): number {
@@ -60,6 +80,8 @@ export class ArrayView extends ProxyView {
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, arrayTarget);
     this.value = new Proxy(arrayTarget, this);
+    // V8 searches for a trap at every access, without a cache, and finds an own property sooner.
+    this.get = arrayTraps.get;
   }
 
   /** Counts as a read of the whole array. */
@@ -132,10 +154,22 @@ export class ArrayView extends ProxyView {
 
   get(_: object, key: string | symbol): unknown {
     if (key === viewKey) return this;
+    if (key === elementKey) return this.#elementAt(indexed.index);
+    if (key === 'length') return this.#dataFor(key).length;
     const item: unknown = Reflect.get(this.#dataFor(key), key);
     if (typeof item === 'function') return methods.get(item) ?? item;
     if (item === undefined && key === 'toJSON') this.owner.onToJsonRead(this);
+    if (item !== undefined && indexed.last !== this.value) {
+      indexed.previous = indexed.last;
+      indexed.last = this.value;
+    }
     return item instanceof Cell ? this.owner.reach(this, Number(key), item) : item;
+  }
+
+  #elementAt(index: number): unknown {
+    if (this.owner.isRecording) this.#onReadRange(index, index + 1);
+    const item = (this.cell.data as unknown[])[index];
+    return item instanceof Cell ? this.owner.reach(this, index, item) : item;
   }
 
   hasOwn(key: string): boolean {
@@ -307,6 +341,8 @@ export class ArrayView extends ProxyView {
   }
 }
 
+const arrayTraps: { readonly get: ArrayView['get'] } = ArrayView.prototype;
+
 /** Unlike a generator, and like the iterator of an array, it stays open when a loop leaves it. */
 class ElementIterator extends ViewIterator {
   readonly #view: ArrayView;
@@ -380,14 +416,15 @@ define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], nativ
 const visitors = 'forEach map flatMap some every findIndex findLastIndex find findLast filter';
 define(visitors, (view, [visit, self], native) => {
   if (typeof visit !== 'function') return native.call(view.value, visit);
-  const selects = /^(find|findLast|filter)$/.test(native.name);
+  const filters = native.name === 'filter';
+  const selects = filters || native.name === 'find' || native.name === 'findLast';
   const selected: unknown[] = [];
   const result = native.call(view.data, (item: unknown, i: number) => {
     const value = view.reach(item, i);
     const outcome: unknown = visit.call(self, value, i, view.value);
     if (selects && outcome) selected.push(value);
-    return outcome;
+    return filters ? false : outcome; // The native `filter` would collect the cells.
   });
   if (!selects) return result;
-  return native.name === 'filter' ? selected : selected[0];
+  return filters ? selected : selected[0];
 });

@@ -129,9 +129,9 @@ function writeContents(object: object, { items, tag }: Contents): void {
   else if (tag === tags.binary) bytesOf(object).set(items[0] as Uint8Array);
   else if (tag === tags.array) {
     (object as unknown[]).length = items.length;
-    for (const [i, item] of items.entries())
-      if (item === hole) Reflect.deleteProperty(object, i);
-      else (object as unknown[])[i] = item;
+    for (let i = 0; i < items.length; i += 1)
+      if (items[i] === hole) Reflect.deleteProperty(object, i);
+      else (object as unknown[])[i] = items[i];
   } else if (tag < tags.object) {
     const collection = object as Map<unknown, unknown> & Set<unknown>;
     collection.clear();

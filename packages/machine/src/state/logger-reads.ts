@@ -16,10 +16,14 @@ const framesMax = 6;
 const copyScript = /rsl-release-\w+\.js$/;
 /** The library's own reads pass through these. */
 const libraryReaders = /^(readInto|reduce|reduceRight)$/;
+/** One of these passes a read on to the view of a row; see deferred-views.ts. */
+const rowTraps = /^(readRowField|forwardToRowView)$/;
 
 /** True for `JSON.stringify`, and for other code outside the copy and the library. */
 function isLoggerReading(view: View): boolean {
-  for (const site of framesBelow(Reflect.get(view, 'get') as Guard, framesMax)) {
+  const sites = framesBelow(Reflect.get(view, 'get') as Guard, framesMax + 1);
+  const readers = sites.filter((site) => !rowTraps.test(site.getFunctionName() ?? ''));
+  for (const site of readers.slice(0, framesMax)) {
     const [name, file] = [site.getFunctionName() ?? '', site.getFileName()];
     if (libraryReaders.test(name)) return false;
     if (!file && name === 'stringify') return true;

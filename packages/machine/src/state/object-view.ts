@@ -75,9 +75,10 @@ export class ObjectView extends ProxyView {
   /** The keys that were added since a deleted key was added again. The commit moves them last. */
   declare lateKeys: SeededMap<string, true> | undefined;
 
-  constructor(owner: ViewOwner, cell: Cell) {
+  /** `proxy` is one that forwards to this view; see deferred-views.ts. */
+  constructor(owner: ViewOwner, cell: Cell, proxy?: object) {
     super(owner, cell, objectTarget);
-    this.value = new Proxy(objectTarget, this);
+    this.value = proxy ?? new Proxy(objectTarget, this);
     // V8 searches for a trap at every access, without a cache, and finds an own property sooner.
     this.get = objectTraps.get;
     this.lateKeys = undefined;

@@ -16,11 +16,12 @@ import { type Contents, hole, isObject, readContents } from '../values/contents.
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
 import { addProperty, createStateArray, createStateObject } from '../values/value-reader.ts';
-import { ArrayView } from './array-view.ts';
+import { ArrayView, forgetIndexedArrays } from './array-view.ts';
 import { CallMeter, costBytes, costOfItems, costOfView } from './call-meter.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
+import { DeferredViews } from './deferred-views.ts';
 import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
 import { LoggerReads } from './logger-reads.ts';
 import { ObjectView } from './object-view.ts';
@@ -46,6 +47,9 @@ export interface WriteListener {
   onPlaced(view: View, holder: View, key: unknown): void;
 }
 
+/** A command that reaches this many items of one parent in a row is taken to be in a loop. */
+const siblingsBeforeDeferring = 128;
+
 export class Tracker implements Transactions, ViewOwner {
   readonly saves = new OpenSaves();
   readonly undoSteps: (() => void)[] = [];
@@ -65,6 +69,9 @@ export class Tracker implements Transactions, ViewOwner {
   #views: View[] = [];
   /** Where `#findView` looks first. */
   #nextViewIndex = 0;
+  /** How many views at the end of `#views` have the same parent. */
+  #siblingCount = 0;
+  #deferred: DeferredViews | undefined;
   #drafts: Drafts | undefined;
   #loggerReads: LoggerReads | undefined;
   /** The view whose keys were listed last. */
@@ -183,6 +190,8 @@ export class Tracker implements Transactions, ViewOwner {
   #dropViews(): void {
     this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
+    this.#deferred = undefined;
+    forgetIndexedArrays();
     this.#drafts = this.#loggerReads = this.#listedView = this.#lastCollection = undefined;
   }
 
@@ -201,20 +210,28 @@ export class Tracker implements Transactions, ViewOwner {
     const isInCall = this.#mode !== 'idle';
     if (parent !== undefined && !this.#isCurrent(parent) && isInCall && !this.#isPeeking)
       throw keptViewError();
-    const known = this.#viewOf(cell);
     if (this.#loggerReads !== undefined && parent !== undefined && isInCall && !this.#isPeeking)
       return this.#reachAfterScan(this.#loggerReads, parent, key, cell);
-    if (known !== undefined) return known.value;
+    const known = cell.viewIndex < 0 ? this.#deferred?.proxyOf(cell) : this.#viewOf(cell)?.value;
+    if (known !== undefined) return known;
     if (isInCall) this.#meter.add(costOfView(cell.tag));
-    return this.#reachFirst(parent, key, cell).value;
+    if (parent === undefined || cell.tag < tags.object || !this.#isLoopingOver(parent))
+      return this.#reachFirst(parent, key, cell).value;
+    countObject();
+    return (this.#deferred ??= new DeferredViews()).add(parent, key, cell, idAt(parent, key));
+  }
+
+  #isLoopingOver(parent: View): boolean {
+    const views = this.#views;
+    if (this.#siblingCount < siblingsBeforeDeferring || this.#isPeeking) return false;
+    return this.#mode === 'write' && (views[views.length - 1] as View).parent === parent;
   }
 
   #reachFirst(parent: View | undefined, key: unknown, cell: Cell): View {
     const { tag } = cell;
     countObject();
     const view = tag >= tags.object ? new ObjectView(this, cell) : this.#createView(cell);
-    if (parent !== undefined && this.#mode === 'write')
-      view.id = mixKey(parent.id, parent.originalKeyOf(key));
+    if (parent !== undefined && this.#mode === 'write') view.id = idAt(parent, key);
     this.#addView(view, parent, key);
     if (tag < tags.array) this.onRead(view, allKeys);
     return view;
@@ -236,7 +253,7 @@ export class Tracker implements Transactions, ViewOwner {
     if (known === undefined) return this.#reachFirst(parent, key, cell).value;
     reads.provisional.delete(known);
     reads.bytes -= bytes;
-    known.id = mixKey(parent.id, parent.originalKeyOf(key));
+    known.id = idAt(parent, key);
     known.parent = parent;
     known.key = key;
     return known.value;
@@ -262,6 +279,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #viewOf(cell: Cell): View | undefined {
+    if (cell.viewIndex < 0) return this.#deferred?.viewOf(cell);
     const views = this.#views;
     const view = cell.viewIndex < views.length ? views[cell.viewIndex] : undefined;
     return view?.cell === cell ? view : undefined;
@@ -269,11 +287,14 @@ export class Tracker implements Transactions, ViewOwner {
 
   #isCurrent(view: View): boolean {
     const { viewIndex } = view.cell;
+    if (viewIndex < 0) return this.#deferred?.viewOf(view.cell) === view;
     return viewIndex < this.#views.length && this.#views[viewIndex] === view;
   }
 
   #addView(view: View, parent: View | undefined, key: unknown): void {
     const views = this.#views;
+    const isSibling = views.length > 0 && (views[views.length - 1] as View).parent === parent;
+    this.#siblingCount = isSibling ? this.#siblingCount + 1 : 1;
     view.parent = parent;
     view.key = key;
     view.cell.viewIndex = views.length;
@@ -281,7 +302,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   idOf(cell: Cell): number {
-    return this.#viewOf(cell)?.id ?? 0;
+    return this.#deferred?.idOf(cell) ?? this.#viewOf(cell)?.id ?? 0;
   }
 
   #createView(cell: Cell): View {
@@ -310,12 +331,17 @@ export class Tracker implements Transactions, ViewOwner {
   #searchView(value: object): View | undefined {
     const view = this.#drafts?.find(value) ?? viewOf(value);
     if (view?.owner !== this) return undefined;
-    this.#nextViewIndex = view.cell.viewIndex + 1;
+    if (view.cell.viewIndex < 0) this.#deferred?.continueAfter(view.cell);
+    else this.#nextViewIndex = view.cell.viewIndex + 1;
     return view;
   }
 
   lookUp(value: unknown): unknown {
-    return isObject(value) ? (this.#findView(value)?.cell ?? value) : value;
+    return isObject(value) ? (this.#findCell(value) ?? value) : value;
+  }
+
+  #findCell(value: object): Cell | undefined {
+    return this.#deferred?.findNext(value) ?? this.#findView(value)?.cell;
   }
 
   // ---- writes
@@ -401,7 +427,7 @@ export class Tracker implements Transactions, ViewOwner {
       this.#meter.add(costOfItems(contents));
       for (let i = 0; i < items.length; i += 1) {
         const item = items[i];
-        if (!isObject(item) || this.#findView(item) !== undefined) continue;
+        if (!isObject(item) || this.#findCell(item) !== undefined) continue;
         const type = typeOf(item);
         // The handler may yet replace an object that cannot be stored.
         if (typeof type !== 'string') this.#createNew(draft, keyAt(tag, items, i), item, type);
@@ -445,10 +471,17 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #replaceWithCells(draft: Draft, { items, tag }: Contents, queue: Draft[]): void {
+    // A listener needs the view of each row.
+    const deferred = this.listener === undefined ? this.#deferred : undefined;
     let checksum = this.#checksum;
     for (let i = 0; i < items.length; i += 1) {
       const item = items[i];
-      if (isObject(item)) {
+      const row = isObject(item) ? deferred?.findNext(item) : undefined;
+      if (row !== undefined) {
+        items[i] = row;
+        row.markShared();
+        checksum = mix(~checksum, this.idOf(row));
+      } else if (isObject(item)) {
         const view = this.#findView(item) ?? this.#createNew(draft, keyAt(tag, items, i), item);
         const cell = (items[i] = this.#place(view));
         this.listener?.onPlaced(view, draft, keyAt(tag, items, i));
@@ -513,6 +546,9 @@ function createData(view: View, { items, name, tag }: Contents): unknown {
   }
   return fields;
 }
+
+/** Returns the `View.id` of the item that is now at `key` of `parent`. */
+const idAt = (parent: View, key: unknown): number => mixKey(parent.id, parent.originalKeyOf(key));
 
 function mixKey(id: number, key: unknown): number {
   if (typeof key === 'number' && key > 0 && (key | 0) === key) return mix(mix(id, 11), key);
