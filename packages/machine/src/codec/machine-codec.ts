@@ -77,14 +77,16 @@ function checkInvocation(option: string, call: unknown): Invocation {
   throw new InvalidOptionError(option, 'expected { name, args }, where name is a string');
 }
 
-/** A call whose argument is already the output of its schema, which must not be applied twice. */
+/** A call with its tokens. Its argument has passed its schema, which must not be applied twice. */
 export class ValidatedCall implements Invocation {
   readonly name: string;
   readonly args: unknown;
+  readonly tokens: readonly unknown[];
 
-  constructor(name: string, args: unknown) {
+  constructor(name: string, args: unknown, tokens: readonly unknown[]) {
     this.name = name;
     this.args = args;
+    this.tokens = tokens;
   }
 }
 
@@ -127,8 +129,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   #checkAndEncode(call: Invocation): Uint8Array {
+    if (call instanceof ValidatedCall) return packTokens(call.tokens);
     const { name, args } = call;
-    const active = call instanceof ValidatedCall ? undefined : this.#active;
+    const active = this.#active;
     const validArgs = active ? validateArgument(active.commands.get(name), args, active) : args;
     const tokens = this.tokenizeCall(name, validArgs);
     return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);

@@ -7,6 +7,8 @@ import { isObject, readContents } from '../values/contents.ts';
 import { notPlain, PlainReader, plainNameOf } from '../values/plain-data.ts';
 import { isSingleToken, tags } from '../values/tokens.ts';
 
+/** A value with more tokens has no shape. This is part of the format. */
+export const shapeTokensMax = 1_024;
 /** A leaf may take one byte. These limits keep a few leaves from decoding to a large value. */
 const tokensPerLeafMax = 6;
 const nameLengthPerLeafMax = 32;
@@ -31,6 +33,7 @@ export class Shape {
 
   /** `tokens` are a label and a value. Returns undefined if the value has no usable shape. */
   static of(tokens: readonly unknown[]): Shape | undefined {
+    if (tokens.length > shapeTokensMax) return undefined;
     if (new PlainReader(tokens, /* isArgument */ true).read(1) === notPlain) return undefined;
     const shape = new Shape(tokens);
     if (tokens.length > tokensPerLeafMax * shape.width) return undefined;

@@ -14,6 +14,7 @@ import type { Handler } from '../definition/handler-table.ts';
 import { type MachineCodec, ValidatedCall } from '../codec/machine-codec.ts';
 import { validateArgument } from '../codec/schemas.ts';
 import { kindOf, multicallHeader } from '../codec/multicall-format.ts';
+import { shapeTokensMax } from '../codec/shape.ts';
 import { PendingMulticall } from './pending-multicall.ts';
 import { bytesMaxOfTokens, ValueListWriter } from '../codec/value-lists.ts';
 
@@ -86,8 +87,7 @@ export class CallCoalescer {
       const timeoutMs = options === undefined ? defaultTimeoutMs : timeoutOf(options.timeoutMs);
       if (this.#open !== undefined && !mayJoin(this.#open, timeoutMs)) this.#flush();
       const multicall = this.#write(name, validArgs);
-      if (multicall === undefined)
-        return target.propose(new ValidatedCall(name, validArgs), options);
+      if (multicall instanceof ValidatedCall) return target.propose(multicall, options);
       if (timeoutMs < multicall.timeoutMsMin) multicall.timeoutMsMin = timeoutMs;
       if (timeoutMs > multicall.timeoutMsMax) multicall.timeoutMsMax = timeoutMs;
       const promise = multicall.calls.add(deadlineMs, options?.signal);
@@ -109,16 +109,18 @@ export class CallCoalescer {
     return handler === undefined || this.#active.awaitsSwitch || handler.freesMemory;
   }
 
-  /** Writes a call into a multicall and returns that, or undefined if the call should go alone. */
-  #write(name: string, args: unknown): OpenMulticall | undefined {
+  /** Writes a call into a multicall and returns that, or returns the call if it should go alone. */
+  #write(name: string, args: unknown): OpenMulticall | ValidatedCall {
     const share = name === this.#lastName ? this.#lastShare : this.#lookUpShare(name);
     if (this.#open !== undefined && this.#open.share + share > 1) this.#flush();
     let multicall = this.#open;
     if (multicall?.writer.tryAddToRun(name, args) !== true) {
       const tokens = this.#codec.tokenizeCall(name, args);
-      multicall = this.#open?.writer.add(tokens) === true ? this.#open : this.#openWith(tokens);
+      const fits = tokens.length <= shapeTokensMax && this.#open?.writer.add(tokens) === true;
+      multicall = fits ? this.#open : this.#openWith(tokens);
+      if (multicall === undefined) return new ValidatedCall(name, args, tokens);
     }
-    if (multicall !== undefined) multicall.share += share;
+    multicall.share += share;
     return multicall;
   }
 
@@ -134,6 +136,8 @@ export class CallCoalescer {
   /** Returns a new multicall that holds the call, or undefined if the call should go alone. */
   #openWith(tokens: readonly unknown[]): OpenMulticall | undefined {
     this.#flush();
+    // So large a call shares no shape with others, and a multicall would only add copying.
+    if (tokens.length > shapeTokensMax) return undefined;
     this.#target.proposals.beforeNextProposal(this.#flush);
     const { bytes: bytesMax, calls: callsMax } = this.#target.multicallCapacity();
     const writer = new ValueListWriter(multicallHeader, bytesMax);

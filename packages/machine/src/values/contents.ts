@@ -1,7 +1,7 @@
 /**
  * Makes a shallow copy of an object for encoding, and detects anything that encoding would lose.
  */
-import { isDeepStrictEqual, types } from 'node:util';
+import util, { types } from 'node:util';
 import { isRslError } from '@rsl/core';
 import { isFakeDate, typeWith } from './object-types.ts';
 import { tags } from './tokens.ts';
@@ -167,12 +167,25 @@ function readBinary(binary: object, contents: Contents): string | undefined {
     return ' has a resizable buffer; use a copy';
   if (buffer.byteLength === 0 && isDetached(buffer)) return ' has a detached buffer';
   const hasNoExtraProperties = types.isTypedArray(binary)
-    ? isDeepStrictEqual(binary, binary.subarray())
+    ? isBareTypedArray(binary)
     : Reflect.ownKeys(binary).length === 0;
   if (!hasNoExtraProperties) return extraPropertyProblem(binary, contents.name);
   const bytes = new Uint8Array(buffer, view?.byteOffset ?? 0, (view ?? buffer).byteLength);
   contents.items.push(new Uint8Array(bytes));
   return undefined;
+}
+
+/** Taken before view-adapters.ts replaces it with one that copies its arguments. */
+const { isDeepStrictEqual } = util;
+/** Listing more elements takes longer than a comparison, which skips them. */
+const listedElementsMax = 128;
+
+/** True if the array has no enumerable property besides its elements. */
+function isBareTypedArray(array: NodeJS.TypedArray): boolean {
+  const { length } = array;
+  if (length > listedElementsMax || Object.getOwnPropertySymbols(array).length > 0)
+    return isDeepStrictEqual(array, array.subarray());
+  return Object.values(array).length === length;
 }
 
 /**

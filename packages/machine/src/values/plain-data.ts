@@ -1,8 +1,9 @@
 /**
- * Encodes and decodes *plain data*, which most arguments and results are: a small tree of plain
+ * Encodes and decodes *plain data*, which most arguments and results are: a shallow tree of plain
  * objects, arrays, dates and common primitives. `ValueWriter` and `ValueReader` give the same
  * tokens (see tokens.ts) and values more slowly. They handle the rest, and report all errors.
  */
+import { argumentTokensMax } from './argument-limits.ts';
 import { readContents, startsWithDigit, viewKey } from './contents.ts';
 import { isEncodedLosslessly, isSingleToken, tags } from './tokens.ts';
 import { createStateArray, createStateObject } from './value-reader.ts';
@@ -10,15 +11,17 @@ import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 export const notPlain = Symbol('not plain data');
 
-/** These keep a value far below the limits of argument-limits.ts. */
+/** These keep a value within the limits of argument-limits.ts. */
 const depthMax = 32;
-const tokensMax = 1_024;
-const stringLengthMax = 2_000;
-/** A longer array would often exceed `tokensMax`, and be read twice. */
-const elementsMax = 64;
+const nameLengthMax = 2_000;
+const charactersMax = 2_000_000;
+/** A large result is left to `ValueWriter`, as it often has views or repeated objects. */
+const smallTokensMax = 1_024;
+/** A longer array would often exceed `smallTokensMax`, and be read twice. */
+const smallElementsMax = 64;
 
-/** No plain data reaches this `ValueWriter.weight`. */
-export const plainWeightMax = 2 * tokensMax * stringLengthMax;
+/** Nothing that `plainTokensOf` encodes reaches this `ValueWriter.weight`. */
+export const plainWeightMax = 2 * charactersMax;
 
 /** Is reused, because growing an array is slow. Undefined while it is in use. */
 let spareTokens: unknown[] | undefined;
@@ -31,7 +34,8 @@ export function plainTokensOf(header: unknown, value: unknown, isArgument: boole
   const writer = new PlainWriter(tokens, isArgument);
   try {
     writer.push(header);
-    return writer.tryWrite(value, /* depth */ 0) ? tokens.slice(0, writer.length) : undefined;
+    const isPlain = writer.tryWrite(value, /* depth */ 0) && writer.hasRoom();
+    return isPlain ? tokens.slice(0, writer.length) : undefined;
   } catch (error) {
     throwIfLimit(error);
     return undefined; // A Proxy threw.
@@ -44,6 +48,7 @@ export function plainTokensOf(header: unknown, value: unknown, isArgument: boole
 
 class PlainWriter {
   length = 0;
+  #characters = 0;
   readonly #tokens: unknown[];
   readonly #isArgument: boolean;
   /** The nested objects so far. Outside an argument, a repeated one needs a reference. */
@@ -52,6 +57,11 @@ class PlainWriter {
   constructor(tokens: unknown[], isArgument: boolean) {
     this.#tokens = tokens;
     this.#isArgument = isArgument;
+  }
+
+  hasRoom(): boolean {
+    const tokensMax = this.#isArgument ? argumentTokensMax : smallTokensMax;
+    return this.length <= tokensMax && this.#characters <= charactersMax;
   }
 
   push(token: unknown): true {
@@ -65,11 +75,11 @@ class PlainWriter {
   }
 
   tryWrite(value: unknown, depth: number): boolean {
-    if (this.length >= tokensMax) return false;
+    if (!this.hasRoom()) return false;
     if (typeof value === 'object')
       return value === null ? this.#pushTag(tags.null) : this.#tryWriteObject(value, depth + 1);
     if (value === undefined) return this.#pushTag(tags.undefined);
-    if (typeof value === 'string' && value.length > stringLengthMax) return false;
+    if (typeof value === 'string') this.#characters += value.length;
     return isSingleToken(value) && this.push(value);
   }
 
@@ -99,6 +109,7 @@ class PlainWriter {
       if (name === undefined) return false;
       const descriptor = Object.getOwnPropertyDescriptor(object, name) as PropertyDescriptor;
       if (descriptor.writable === undefined || descriptor.enumerable !== true) return false;
+      this.#characters += name.length;
       this.push(name);
       if (!this.tryWrite(descriptor.value, depth)) return false;
     }
@@ -106,7 +117,7 @@ class PlainWriter {
   }
 
   #tryWriteElements(array: readonly unknown[], depth: number): boolean {
-    if (array.length > elementsMax) return false;
+    if (array.length > (this.#isArgument ? argumentTokensMax : smallElementsMax)) return false;
     const { items, problem } = readContents(array);
     if (problem !== undefined) return false;
     this.#pushTag(tags.array);
@@ -128,7 +139,6 @@ export class PlainReader {
 
   /** Returns the value whose tokens run from `start` to the end, or `notPlain`. */
   read(start: number): unknown {
-    if (this.#tokens.length > tokensMax) return notPlain;
     this.#position = start;
     const value = this.#readItem(/* depth */ 0);
     return this.#position === this.#tokens.length ? value : notPlain;
@@ -191,7 +201,7 @@ export function plainNameOf(token: unknown): string | undefined {
   const index = (31 * token.charCodeAt(0) + 7 * token.charCodeAt(length - 1) + length) & 0xff;
   const recent = recentNames[index];
   if (recent === token) return recent;
-  if (length > stringLengthMax || token === '__proto__') return undefined;
+  if (length > nameLengthMax || token === '__proto__') return undefined;
   if (startsWithDigit(token) || !isEncodedLosslessly(token)) return undefined;
   return (recentNames[index] = token);
 }

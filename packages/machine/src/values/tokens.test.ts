@@ -35,3 +35,15 @@ test('invalid UTF-8 is decoded to replacement characters', () => {
   const bytes = Uint8Array.of(0x92, 0xa2, 0x61, 0xc3, 0xa3, 0xed, 0xa0, 0x80);
   expect(unpackTokens(bytes, 0, bytes.length)).toEqual(['a\ufffd', '\ufffd'.repeat(3)]);
 });
+
+test('a short string is never taken for an earlier one, even if its bytes are not UTF-8', () => {
+  const decoder = new TextDecoder();
+  const wrong: number[][] = [];
+  // Far more strings than are remembered, each of them twice.
+  for (let i = 0; i < 2 * 0x8000; i += 1) {
+    const text = Uint8Array.of(i >> 8, (i >> 1) & 0x7f, (i >> 1) & 0xc1);
+    const [token] = unpackTokens(Uint8Array.of(0x91, 0xa3, ...text), 0, 5);
+    if (token !== decoder.decode(text)) wrong.push([...text]);
+  }
+  expect(wrong).toEqual([]);
+});

@@ -33,15 +33,15 @@ export const tags = {
 } as const;
 
 const byteOrderMark = 0xfeff;
+// Node 20 has `isWellFormed`, but the ES2023 types do not.
+const { isWellFormed } = String.prototype as unknown as { isWellFormed(this: string): boolean };
 
 /**
  * True if a token preserves the string exactly. UTF-8 cannot encode lone surrogates, and
  * TextDecoder drops a leading byte order mark.
  */
 export const isEncodedLosslessly = (text: string): boolean =>
-  // Node 20 has `isWellFormed`, but the ES2023 types do not.
-  (text as unknown as { isWellFormed(): boolean }).isWellFormed() &&
-  (text === '' || text.charCodeAt(0) !== byteOrderMark);
+  isWellFormed.call(text) && (text.length === 0 || text.charCodeAt(0) !== byteOrderMark);
 
 /** True if `value` is encoded as itself, without a tag. */
 export function isSingleToken(value: unknown): boolean {
@@ -176,8 +176,32 @@ function scalarAt(bytes: Uint8Array, position: number, end: number): unknown {
 const charCodes = Array.from({ length: 65 }, (_, length) => Array.from({ length }, () => 0));
 const textDecoder = new TextDecoder();
 
-/** The string shares memory with nothing, so the state can keep it. */
+/**
+ * Short ASCII strings, by a hash. Each row repeats its property names, and V8 must look up a new
+ * string in its table of names before it can add the property.
+ */
+const recentStrings = Array.from({ length: 1_024 }, () => '');
+const recentLengthMax = 16;
+
 function stringAt(bytes: Uint8Array, start: number, end: number): string {
+  const length = end - start;
+  if (length > recentLengthMax) return createString(bytes, start, end);
+  let hash = length;
+  for (let i = start; i < end; i += 1) hash = (31 * hash + (bytes[i] as number)) & 0x3ff;
+  const recent = recentStrings[hash] as string;
+  if (recent.length === length) {
+    let i = 0;
+    while (i < length && recent.charCodeAt(i) === bytes[start + i]) i += 1;
+    if (i === length) return recent;
+  }
+  const text = createString(bytes, start, end);
+  // Invalid UTF-8 can also give one character per byte, but that is U+FFFD, which equals no byte.
+  if (text.length === length) recentStrings[hash] = text;
+  return text;
+}
+
+/** The string shares memory with nothing, so the state can keep it. */
+function createString(bytes: Uint8Array, start: number, end: number): string {
   if (end - start < charCodes.length) {
     const codes = charCodes[end - start] as number[];
     let bits = 0;

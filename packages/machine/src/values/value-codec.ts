@@ -17,16 +17,19 @@ const linearSearchObjectsMax = 16;
  */
 export class LiveSource implements ObjectSource {
   readonly #firstObjects: object[] = [];
-  #laterObjects: Map<object, number> | undefined;
+  /** Holds all objects, once there are many. */
+  #numbers: Map<object, number> | undefined;
 
   numberOf(object: object): number | undefined {
+    if (this.#numbers !== undefined) return this.#numbers.get(object);
     const index = this.#firstObjects.indexOf(object);
-    return index >= 0 ? index : this.#laterObjects?.get(object);
+    return index >= 0 ? index : undefined;
   }
 
   registerAndRead(object: object, number: number): Contents {
     if (number < linearSearchObjectsMax) this.#firstObjects.push(object);
-    else (this.#laterObjects ??= new Map()).set(object, number);
+    else
+      (this.#numbers ??= new Map(this.#firstObjects.map((one, i) => [one, i]))).set(object, number);
     return readContents(object);
   }
 }

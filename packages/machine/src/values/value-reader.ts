@@ -92,22 +92,35 @@ export class ValueReader {
     if (this.#names.length > 0) this.#names = [];
     while (this.#position < tokens.length) {
       const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
-      // Keys and values alternate, so a property name comes next if `remaining` is even.
-      if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
-        const name = (parent.key = this.#nameOf(this.#readItem()));
-        if (this.#isArgument && name.length > propertyNameLengthMax) refuse(longNameProblem);
-        parent.remaining -= 1;
-        continue;
+      if (parent !== undefined && parent.tag >= tags.object) this.#readProperties(parent);
+      else {
+        const item = this.#readItem();
+        if (item === hole && parent?.tag !== tags.array) throw misplacedHole();
+        if (parent !== undefined) addItem(parent, item, this.#builder);
+        else if (this.#hasValue) throw malformed('data after its end');
+        else this.#value = item;
+        this.#hasValue = true;
       }
-      const item = this.#readItem();
-      if (item === hole && parent?.tag !== tags.array) throw malformed('a hole outside an array');
-      if (parent !== undefined) addItem(parent, item, this.#builder);
-      else if (this.#hasValue) throw malformed('data after its end');
-      else this.#value = item;
-      this.#hasValue = true;
       while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0) {
         const { object } = stack.pop() as OpenContainer;
         this.#builder.onComplete?.(object);
+      }
+    }
+  }
+
+  /** Reads through the next value that is an object, or to the end of `parent` or of the part. */
+  #readProperties(parent: OpenContainer): void {
+    const { length } = this.#tokens;
+    while (parent.remaining > 0 && this.#position < length) {
+      const item = this.#readItem();
+      parent.remaining -= 1;
+      // Names and values alternate.
+      if (parent.key === undefined) parent.key = this.#nameOf(item);
+      else {
+        if (item === hole) throw misplacedHole();
+        addProperty(parent, parent.key as string, item);
+        parent.key = undefined;
+        if (typeof item === 'object') return;
       }
     }
   }
@@ -126,6 +139,7 @@ export class ValueReader {
     if (typeof item === 'string' && !this.#isArgument) this.#names.push(item);
     const name = typeof item === 'number' ? this.#names[item] : item;
     if (typeof name !== 'string') throw malformed('a token that should be a name');
+    if (this.#isArgument && name.length > propertyNameLengthMax) refuse(longNameProblem);
     return name;
   }
 
@@ -259,6 +273,7 @@ export class ValueReader {
 }
 
 const malformed = (what: string): Error => new Error(`the encoded value has ${what}`);
+const misplacedHole = (): Error => malformed('a hole outside an array');
 
 function refuse(problem: string): never {
   throw new Error(`a value in the argument${problem}`);
@@ -279,17 +294,16 @@ export const createStateArray = (length: unknown): unknown[] =>
  * instances of a constructor to their properties, whereas `{}` has room for four. Each is named
  * `Object`, because V8 may put that name in an error message, which must not differ after a load.
  */
-const smallObjectConstructors = new Map<unknown, new () => object>(
-  [2, 4, 6, 10, 12, 14, 16, 18, 20].map((itemCount) => {
-    const { Object: constructor } = { Object: function (this: void) {} };
-    constructor.prototype = Object.prototype;
-    return [itemCount, constructor as unknown as new () => object];
-  }),
-);
+const smallObjectConstructors = Array.from({ length: 21 }, (_, itemCount) => {
+  if (itemCount === 0 || itemCount === 8) return undefined;
+  const { Object: constructor } = { Object: function (this: void) {} };
+  constructor.prototype = Object.prototype;
+  return constructor as unknown as new () => object;
+});
 
 /** Creates a plain object that will take no more memory than a literal with these items. */
 export function createStateObject(itemCount: unknown): object {
-  const SmallObject = smallObjectConstructors.get(Math.min(Number(itemCount), 20));
+  const SmallObject = smallObjectConstructors[Math.min(Number(itemCount), 20)];
   return SmallObject === undefined ? {} : new SmallObject();
 }
 
@@ -303,7 +317,6 @@ function addItem(container: OpenContainer, item: unknown, builder: ObjectBuilder
     else (target as unknown[]).push(item);
   } else if (tag === tags.set) builder.addEntry(target, item, undefined);
   else if (container.remaining % 2 === 1) container.key = item;
-  else if (tag >= tags.object) addProperty(container, container.key as string, item);
   else builder.addEntry(target, container.key, item);
 }
 

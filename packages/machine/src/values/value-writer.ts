@@ -42,6 +42,9 @@ const itemWeight = 8;
 /** The extra weight of an item that is an object, excluding the object's contents. */
 const objectWeight = 32;
 
+const weightOf = (item: unknown): number =>
+  typeof item === 'string' ? itemWeight + item.length : itemWeight;
+
 const hasPropertyNames = (tag: number): boolean => tag >= tags.object;
 
 export class ValueWriter {
@@ -75,7 +78,7 @@ export class ValueWriter {
 
   /** Writes one value. For a container, writes only the header; `resume` writes the items. */
   write(value: unknown): void {
-    this.weight += typeof value === 'string' ? itemWeight + value.length : itemWeight;
+    this.weight += weightOf(value);
     const { tokens } = this;
     if (typeof value === 'object' && value !== null) this.#writeObject(value);
     else if (!writePrimitive(tokens, value)) {
@@ -95,29 +98,40 @@ export class ValueWriter {
     const stack = this.#stack;
     while (stack.length > 0) {
       const frame = stack[stack.length - 1] as Frame;
-      const { contents } = frame;
-      if (frame.next < contents.items.length) {
-        if (this.weight >= weightMax) return false;
-        const item = contents.items[frame.next];
-        // The items of an object alternate between names and values.
-        const isName = hasPropertyNames(contents.tag) && frame.next % 2 === 0;
-        frame.next += 1;
-        if (isName) this.#writePropertyName(item as string);
-        else this.write(item);
-        if (this.#isArgument && this.tokens.length > argumentTokensMax)
-          this.#fail(tooManyTokensProblem, /* depth */ 0);
-      } else stack.pop();
+      if (frame.next === frame.contents.items.length) stack.pop();
+      else if (this.weight >= weightMax) return false;
+      else this.#writeItems(frame, weightMax);
     }
     return true;
   }
 
-  #writePropertyName(name: string): void {
-    if (this.#isArgument && name.length > propertyNameLengthMax)
+  /** Writes items through the next one that is not a single token, or until `weightMax`. */
+  #writeItems(frame: Frame, weightMax: number): void {
+    const { items, tag } = frame.contents;
+    const { tokens } = this;
+    const tokensMax = this.#isArgument ? argumentTokensMax : Infinity;
+    const hasNames = hasPropertyNames(tag);
+    for (let isSingle = true; isSingle && frame.next < items.length && this.weight < weightMax; ) {
+      let item = items[frame.next];
+      frame.next += 1;
+      // The items of an object alternate between names and values.
+      if (hasNames && (frame.next & 1) === 1) item = this.#nameOrNumberOf(item as string);
+      isSingle = typeof item !== 'bigint' && isSingleToken(item);
+      if (isSingle) {
+        this.weight += weightOf(item);
+        tokens[tokens.length] = item; // V8 does not inline `push` here.
+      } else this.write(item);
+      if (tokens.length > tokensMax) this.#fail(tooManyTokensProblem, /* depth */ 0);
+    }
+  }
+
+  #nameOrNumberOf(name: string): string | number {
+    if (name.length > propertyNameLengthMax && this.#isArgument)
       this.#fail(longNameProblem, this.#stack.length - 1);
     const { names } = this;
     const number = names?.get(name);
     if (number === undefined) names?.set(name, names.size);
-    this.write(number ?? name);
+    return number ?? name;
   }
 
   #writeObject(object: object): void {

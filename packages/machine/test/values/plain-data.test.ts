@@ -1,4 +1,4 @@
-/** The fast paths for small values must not differ from the general writer and reader. */
+/** The fast paths for plain data must not differ from the general writer and reader. */
 import { decode, describeValue, encode } from '@rsl/fixtures/machine/values.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -95,4 +95,29 @@ test.each([8, 4_000, 5_000])('a decoded array of %i bytes survives the next deco
   const first = decode(encode(new Uint8Array(length).fill(1)));
   decode(encode(new Uint8Array(length).fill(2)));
   expect(first).toEqual(new Uint8Array(length).fill(1));
+});
+
+test.each([{ id: 0 }, new Map([[1, NaN]]), { 7: 'a' }])(
+  'many rows and then %o are kept',
+  (last) => {
+    const rows = [...Array.from({ length: 500 }, (_, id) => ({ id, tags: ['a', null] })), last];
+    for (const name of ['args', 'result'] as const)
+      expect(readValue(tokensOf(0, rows, name), 1, name === 'args')).toStrictEqual(rows);
+  },
+);
+
+test.each([0, 32, 200])('an extra property of a Buffer of %i bytes is refused', (length) => {
+  const encodeWith = (extra: object) => () =>
+    tokensOf(0, [Object.assign(Buffer.alloc(length), extra)], 'args');
+  expect(encodeWith({})).not.toThrow();
+  expect(encodeWith({ a: undefined })).toThrow('args[0].a is an extra property of the Buffer');
+  expect(encodeWith({ [Symbol('s')]: 1 })).toThrow('args[0][Symbol(s)] is an extra property');
+});
+
+test('plain data is within the limits on arguments, to the last item', () => {
+  const numbers = (count: number) => Array<number>(count).fill(1);
+  expect(plainTokensOf(0, numbers(62_496), /* isArgument */ true)).toHaveLength(62_500);
+  expect(() => tokensOf(0, numbers(62_497), 'args')).toThrow('has more than 62500 items');
+  const texts = Array<string>(20_000).fill('x'.repeat(1_900));
+  expect(() => tokensOf(0, texts, 'args')).toThrow('takes more than 16 MiB');
 });
