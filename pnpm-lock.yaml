@@ -384,6 +384,15 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@rsl/simulator':
+        specifier: workspace:*
+        version: link:../../packages/simulator
+      '@rsl/state-sqlite':
+        specifier: workspace:*
+        version: link:../../packages/state-sqlite
+      '@types/better-sqlite3':
+        specifier: 'catalog:'
+        version: 9.6.0
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1

@@ -6,6 +6,12 @@ const machines = {
   bank: 'src/typed/machines/bank.ts',
   ledger: 'src/typed/machines/ledger.ts',
   shop: 'src/typed/machines/shop.ts',
+  keeper: 'src/breadth/machines/keeper.ts',
+  list: 'src/breadth/machines/list.ts',
+  'sql-table': 'src/breadth/machines/sql-table.ts',
+  table: 'src/breadth/machines/table.ts',
+  worker: 'src/breadth/machines/worker.ts',
+  'zod-table': 'src/breadth/machines/zod-table.ts',
 };
 const scenarioEntries = {
   ...machines,

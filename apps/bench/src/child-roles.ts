@@ -17,5 +17,6 @@ export const roles: Roles = {
   'typed-client': async (setup) => (await typed()).typedClientFunctions(setup),
   'baseline-replica': async () => (await import('./baseline/replica.ts')).baselineReplicaFunctions,
   'baseline-client': async () => (await import('./baseline/client.ts')).baselineClientFunctions,
+  'breadth-section': async () => (await import('./breadth/section-process.ts')).sectionFunctions,
   'log-thread': async () => (await import('./baseline/log-thread.ts')).runWriteLoop(),
 };

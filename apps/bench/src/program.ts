@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 import { sessionLimits } from '@rsl/core';
 import { defaultClientLimits } from '@rsl/client';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { addBreadthCommand } from './breadth/command.ts';
 import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';
 import type { RunOptions } from './run.ts';
 import {
@@ -88,6 +89,7 @@ export function createProgram(actions: CliActions): Command {
       if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
       return run(toRunOptions(flags, command), { curve, html, json, ratioMin });
     });
+  addBreadthCommand(bench);
   return bench;
 }
 

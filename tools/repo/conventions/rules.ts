@@ -131,10 +131,13 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/machine',
     '@rsl/node',
     '@rsl/server',
+    '@rsl/simulator', // Optional.
     '@rsl/snapshot',
+    '@rsl/state-sqlite', // Optional.
     '@rsl/testing',
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
+    'better-sqlite3', // Only its types.
     'birpc',
     'commander',
     'etcd3', // Only in the scenarios, which are not published.

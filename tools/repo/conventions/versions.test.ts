@@ -20,7 +20,8 @@ test.each(manifests)('$name has the other packages as peers, with caret ranges',
   const peers = ownAmong(manifest.peerDependencies);
   expect(peers.filter(([, range]) => range !== 'workspace:^')).toEqual([]);
   const isSelfContained = selfContained.includes(manifest.name);
-  expect(ownAmong(manifest.dependencies)).toEqual(isSelfContained ? peers : []);
+  const required = peers.filter(([name]) => manifest.peerDependenciesMeta?.[name] === undefined);
+  expect(ownAmong(manifest.dependencies)).toEqual(isSelfContained ? required : []);
   if (!isSelfContained) return;
   const peersOfPeers = manifests
     .filter(({ name }) => manifest.peerDependencies?.[name] !== undefined)

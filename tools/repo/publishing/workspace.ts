@@ -20,6 +20,7 @@ export interface Manifest {
   readonly dependencies?: Strings;
   readonly devDependencies?: Strings;
   readonly peerDependencies?: Strings;
+  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional: true }>>;
 }
 
 export interface WorkspacePackage {

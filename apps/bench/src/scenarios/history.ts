@@ -4,8 +4,6 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { connect } from '@rsl/node';
@@ -13,6 +11,7 @@ import { openArchive } from '@rsl/snapshot/archive';
 import { findFreeAddresses } from '../free-ports.ts';
 import { median, roundTo } from '../math.ts';
 import { ProcessGroup } from '../process-group.ts';
+import { rslCommandPath } from '../rsl-command.ts';
 import { type Testbed, withTestbed } from '../testbed.ts';
 import type { shop } from '../typed/machines/shop.ts';
 import type { NodeProcess } from '../typed/processes.ts';
@@ -48,11 +47,9 @@ process.on('exit', () => {
 
 /** Runs `rsl`, and counts the lines that it prints. */
 async function measureRsl(args: readonly string[], nodeFlags: readonly string[] = []) {
-  const server = createRequire(import.meta.url).resolve('@rsl/server/package.json');
-  const cli = dirname(createRequire(server).resolve('rsl/package.json'));
   const flags = [...nodeFlags, `--import=data:text/javascript,${encodeURIComponent(probe)}`];
   const startMs = performance.now();
-  const child = spawn(process.execPath, [...flags, join(cli, 'dist/production/main.js'), ...args], {
+  const child = spawn(process.execPath, [...flags, rslCommandPath(), ...args], {
     stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
   });
   let lines = 0;

@@ -20,7 +20,6 @@ const names = [
   'pipelining',
   'scaling',
   'tracker',
-  'tracking',
 ];
 
 test.each(names)('%s is listed in the help and runs without options', async (name) => {

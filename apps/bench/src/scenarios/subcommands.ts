@@ -19,7 +19,6 @@ const loaders = {
   allocations: () => import('./allocations.ts'),
   instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
-  tracking: () => import('./tracking.ts'),
   tracker: () => import('./tracker/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
 
@@ -67,9 +66,6 @@ function addCompareScenario(add: AddScenario): void {
 }
 
 function addThroughputScenarios(add: AddScenario): void {
-  add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
-    ...smallOption,
-  );
   add('scaling', 'Measures how saving, catching up and restarting grow with the state.')
     .option('--state-mb <numbers>', 'sizes of the state (default: 10,100,1000)', (text) =>
       text.split(',').map(integerParser(1, 100_000)),

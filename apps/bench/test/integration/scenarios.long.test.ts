@@ -1,5 +1,6 @@
 /** Tests a scenario subcommand of the built program. */
 import { expect, test } from 'vitest';
+import { sectionNames } from '../../src/breadth/section-list.ts';
 import { exitCodeOf, type Verdict } from '../../src/verdict.ts';
 import { parseLastJsonLine, runScenario } from './program.ts';
 
@@ -57,3 +58,15 @@ test('archiver measures the lag of the archive and of the feed', async () => {
   expect(code).toBe(0);
   expect(stdout).toMatch(/"archiveP99Ms":\d+,"feedP99Ms":\d+/);
 });
+
+test('breadth has the right result in every operation', async () => {
+  const { code, stdout } = await runScenario('breadth', '--small');
+  type Titles = { title: string }[];
+  const report = parseLastJsonLine(stdout) as Record<'failed' | 'operations' | 'skipped', Titles>;
+  expect(report.failed).toEqual([]);
+  // The addon of SQLite may not have been compiled.
+  expect(report.skipped.filter(({ title }) => title !== 'sqlite')).toEqual([]);
+  const titles = [...report.operations, ...report.skipped].map(({ title }) => title.split(':')[0]);
+  expect(new Set(titles)).toEqual(new Set(sectionNames));
+  expect(code).toBe(0);
+}, 600_000);
