@@ -11,9 +11,13 @@ export type SqlParameter = SqlValue | Readonly<Record<string, SqlValue>>;
 
 export const loneSurrogates = /\p{Surrogate}/gu;
 
+// Node 20 has `toWellFormed`, but the ES2023 types do not.
+const toWellFormed = (text: string): string =>
+  (text as unknown as { toWellFormed(): string }).toWellFormed();
+
 function bindValue(value: unknown): unknown {
   // The bytes of a lone surrogate would depend on the version of V8.
-  if (typeof value === 'string') return value.replace(loneSurrogates, '\ufffd');
+  if (typeof value === 'string') return toWellFormed(value);
   // The driver binds every number as a REAL, which a TEXT column would store as "1.0".
   return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value as number) : value;
 }
@@ -35,7 +39,7 @@ const bindNamed = (values: object): object =>
   Object.fromEntries(Object.entries(values).map(([key, one]) => [key, bindValue(one)]));
 
 const isPlainObject = (value: unknown): value is object =>
-  Object.prototype.toString.call(value) === '[object Object]';
+  typeof value === 'object' && Object.prototype.toString.call(value) === '[object Object]';
 
 function checkPositional(value: unknown, position: number): unknown {
   // The driver would bind `undefined` as NULL, which hides a misspelled field.

@@ -16,6 +16,7 @@ import {
   type SchemaEntry,
 } from './schema.ts';
 import { syntaxOf, tokenize, withoutQuotes } from './sql-tokens.ts';
+import { isUndoneOnError } from './statement-journal.ts';
 import { checkStatement, namesRank, type StatementFacts } from './statement-rules.ts';
 import { analyzeText, mixWrite, type StatementText } from './write-checksum.ts';
 
@@ -23,12 +24,17 @@ interface Prepared extends StatementFacts {
   readonly statement: Database.Statement;
   /** Set by the first write. */
   text?: StatementText;
+  /** The successful runs within a savepoint, outside migrations. */
+  writeCount: number;
+  needsSavepoint: boolean;
 }
 
 /** Executes a statement. For a write, returns its rows, or how many rows it has changed. */
 export type Execute<T> = (statement: Database.Statement, isData: boolean) => T;
 
 const preparedStatementsMax = 500;
+/** Finding out whether a statement needs a savepoint takes about as long as this many of them. */
+const writesBeforeAnalysis = 500;
 /** Once a table has this row ID, SQLite picks new ones at random, or reports a full disk. */
 export const largestRowId = '9223372036854775807';
 /** Even a skipped row raises an AUTOINCREMENT counter, so leave more room than a statement uses. */
@@ -65,8 +71,8 @@ export class StatementRunner {
 
   /** Returns one of the store's own statements, to which no rules apply. */
   own(source: string): Database.Statement {
-    const statement = this.#own.get(source) ?? this.#db.prepare(source);
-    this.#own.set(source, statement);
+    let statement = this.#own.get(source);
+    if (statement === undefined) this.#own.set(source, (statement = this.#db.prepare(source)));
     return statement;
   }
 
@@ -95,6 +101,9 @@ export class StatementRunner {
     chargeSteps(statementSteps);
     if (statement.readonly) return chargeRows(use(statement, false));
     this.hasWritten = true;
+    // A migration has foreign keys off, so it runs another program than the one that was analyzed.
+    if (!prepared.needsSavepoint && !this.isMigrating)
+      return this.#addToChecksum(prepared, values, use(statement, true));
     const changesSchema = kind !== 'data' && kind !== 'pragma';
     const hasFullText = this.#fullTextTables.length > 0;
     const mayConfigure = hasFullText && (prepared.namesRank || this.#hasTriggerWithRank);
@@ -112,17 +121,24 @@ export class StatementRunner {
       if (changesSchema) this.reloadSchema();
       if (this.#rowIdChecks.some((check) => check.get())) throw largestRowIdError();
       if (prepared.addsColumn) this.#checkAddedColumn(source);
+      const hasChecks = hasFullText || this.#rowIdChecks.length > 0;
+      if (!hasChecks && !this.isMigrating && ++prepared.writeCount === writesBeforeAnalysis)
+        prepared.needsSavepoint = !isUndoneOnError(statement, values);
       this.own('RELEASE statement').run();
-      const text = (prepared.text ??= analyzeText(source));
-      // RETURNING gives one row for each changed row.
-      const changedRows = Array.isArray(result) ? result.length : Number(result);
-      this.writeChecksum = mixWrite(this.writeChecksum, { text, values, changedRows });
-      return result;
+      return this.#addToChecksum(prepared, values, result);
     } catch (error) {
       // A fault of the disk may have ended the whole transaction.
       if (this.#db.inTransaction) this.rollBack('statement');
       throw error;
     }
+  }
+
+  #addToChecksum<T>(prepared: Prepared, values: readonly unknown[], result: T): T {
+    const text = (prepared.text ??= analyzeText(prepared.statement.source));
+    // RETURNING gives one row for each changed row.
+    const changedRows = Array.isArray(result) ? result.length : Number(result);
+    this.writeChecksum = mixWrite(this.writeChecksum, { text, values, changedRows });
+    return result;
   }
 
   #prepare(source: string): Prepared {
@@ -131,7 +147,8 @@ export class StatementRunner {
     // Check first, because preparing some pragmas already executes them.
     const { isMigrating } = this;
     const facts = checkStatement(source, { fullTextTables: this.#fullTextTables, isMigrating });
-    const prepared = { ...facts, statement: this.#db.prepare(source).safeIntegers() };
+    const statement = this.#db.prepare(source).safeIntegers();
+    const prepared = { ...facts, statement, writeCount: 0, needsSavepoint: true };
     // A pragma's result, and whether a DROP … IF EXISTS writes, are fixed when it is prepared.
     if (facts.kind !== 'data') return prepared;
     const [oldest = ''] = this.#prepared.keys();

@@ -21,8 +21,8 @@ export const analyzeText = (source: string): StatementText => ({
 function mixParameter(hash: number, value: unknown): number {
   if (ArrayBuffer.isView(value)) return mixLeaf(hash, '', value);
   // Most integers are small, and a number is much faster to hash.
-  const isSmall = typeof value === 'bigint' && Number.isSafeInteger(Number(value));
-  return mixPrimitive(hash, isSmall ? Number(value) : value);
+  const number = typeof value === 'bigint' ? Number(value) : undefined;
+  return mixPrimitive(hash, Number.isSafeInteger(number) ? number : value);
 }
 
 export interface Write {
