@@ -4,6 +4,7 @@
  * meaning.
  */
 import { types } from 'node:util';
+import { toElementKey } from '../state/array-view.ts';
 import { isRestoredAfterCall } from '../state/drafts.ts';
 import { builtInPrototypes } from '../guards/built-ins.ts';
 import { isCache } from '../guards/cache.ts';
@@ -25,4 +26,6 @@ export const checkSupport = {
   builtInNames: new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one))),
   /** The library can add the writes of a store to the checksums; see `LoadedRelease.hashesSql`. */
   hashesSql: true,
+  /** These only save time, so a copy also runs on a library that lacks them. */
+  shortcuts: { toElementKey },
 };

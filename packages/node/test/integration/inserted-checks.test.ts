@@ -59,6 +59,54 @@ test.each([
   expect(await (await app.startMachine(machine)).commands.run()).toEqual(expected);
 });
 
+test('an index reads and writes the same element of a stored array as of a plain one', async () => {
+  const head = `function use(holder) {
+    holder.a[holder.a.length] = { n: 1 };
+    const { a, b } = holder, seen = [], [one, two] = [1, 2];
+    for (const i of [0, 1, -0, 1.5, -1, NaN, 9, 2 ** 32, '1']) seen.push(a[i], b[i], holder.a[i]);
+    a[one] += a[two];
+    a[a[one - 1]]++;
+    [a[one - 1], b[one]] = [b[one], a[one - 1]];
+    ({ n: b[two] } = a[one + two]);
+    delete b?.[one - 1];
+    a[one + two].n += a[one];
+    return [seen, holder, a[one + two] === a.at(-1)];
+  }`;
+  const plain = '{ a: [2, 3, 5], b: [7, 11, 13] }';
+  const expression = `argument ? use(state.values[0]) : [use(${plain})]`;
+  const node = await new TestApp().start(
+    machineSource(`state.values.length === 0 ? ${plain} : ${expression}`, head),
+  );
+  await node.commands.run();
+  expect([await node.commands.run(true)]).toEqual(await node.commands.run(false));
+});
+
+test('a logger that reads the rows of a long loop changes no checksum', async () => {
+  const head = `import { log } from 'logger';
+    function change({ values: [rows] }, isLogging) {
+      const shared = [...rows][199];
+      if (isLogging) log(shared);
+      rows[0].part.n += 1;
+      ({ ...shared }).part.n += 1;
+    }
+    function createRows(part = { n: 0 }) {
+      return Array.from({ length: 200 }, (_, i) => (i % 199 === 0 ? { part } : {}));
+    }`;
+  const expression = 'state.values.length === 0 ? createRows() : change(state, argument)';
+  const app = new TestApp();
+  app.write({ 'node_modules/logger/index.js': 'exports.log = (row) => JSON.stringify(row);' });
+  const { machine } = await app.deploy(machineSource(expression, head, "external: ['logger'],"));
+  const checksums: number[] = [];
+  for (const isLogging of [false, true]) {
+    const solo = new Solo((await withReleases(machine, app.dataDir)).create());
+    solo.switchTo();
+    await solo.commands.run();
+    await solo.commands.run(isLogging);
+    checksums.push(solo.machine.releases.slotChecksum);
+  }
+  expect(checksums[1]).toBe(checksums[0]);
+});
+
 test.each([
   ['Order.#count += 1', 'Order.#count'],
   ['[Order.#count] = [1]', 'Order.#count'],

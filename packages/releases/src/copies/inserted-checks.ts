@@ -373,12 +373,20 @@ function createCatchChecks({ caughtErrors, checkCaught }: Support) {
 
 export function createChecks(support: Support): Record<string, unknown> {
   const { builtInNames, pollTimeLimit, refuseIfInCall } = support;
+  const { shortcuts } = support as Partial<Support>;
+  const toElementKey = shortcuts?.toElementKey ?? ((_: unknown, index: number) => index);
   const data = new ModuleData(support);
   let held: unknown;
 
   function checkKey(object: unknown, key: string): void {
     if (leadsToBuiltIn(object, key, support))
       refuseIfInCall('key', `used "${key}" as a key, which the object inherits from its prototype`);
+  }
+
+  function checkRead(object: unknown, given: unknown): unknown {
+    const key = toKey(given);
+    if (typeof key === 'string' && builtInNames.has(key)) checkKey(object, key);
+    return key;
   }
 
   return {
@@ -391,11 +399,11 @@ export function createChecks(support: Support): Record<string, unknown> {
     __rslPoll: pollTimeLimit,
 
     /** `object[key]` becomes `object[__rslRead(object, key)]`. */
-    __rslRead: (object: unknown, given: unknown): unknown => {
-      const key = toKey(given);
-      if (typeof key === 'string' && builtInNames.has(key)) checkKey(object, key);
-      return key;
-    },
+    __rslRead: checkRead,
+
+    /** Like `__rslRead`, where the key is used only once, and `object` surely is the one read. */
+    __rslGet: (object: unknown, given: unknown): unknown =>
+      typeof given === 'number' ? toElementKey(object, given) : checkRead(object, given),
 
     /** Like `__rslRead`, for a plain assignment. That stores any key but one. */
     __rslWrite: (object: unknown, given: unknown): unknown => {

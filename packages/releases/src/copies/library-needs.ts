@@ -16,7 +16,7 @@ function listOffered(imports: Imports): Map<string, (copy: Texts) => boolean> {
   const offered = new Map<string, (copy: Texts) => boolean>();
   for (const name of [...Object.values(variables), ...Object.keys(createFileLoaders(() => {}))])
     offered.set(`the helper ${name}`, ({ code }) => hasWord(code, name));
-  for (const name of Object.keys(checkSupport))
+  for (const name of Object.keys(checkSupport).filter((key) => key !== 'shortcuts'))
     offered.set(`the helper ${name}`, ({ checks }) => hasWord(checks, name));
   for (const name of contextMembers)
     offered.set(`a context's ${name}`, ({ code }) => hasWord(code, name));

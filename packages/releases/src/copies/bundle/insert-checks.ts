@@ -130,7 +130,8 @@ class CheckInserter {
     const { computed, object, property } = node;
     if (!computed || property.type === 'Literal' || object.type === 'Super') return;
     if (keepsNoReference(path)) return;
-    const check = isOnlyWritten(path) ? '__rslWrite' : '__rslRead';
+    const readCheck = isInOptionalChain(node) || isTarget(path) ? '__rslRead' : '__rslGet';
+    const check = isOnlyWritten(path) ? '__rslWrite' : readCheck;
     if (object.type === 'Identifier' || (!node.optional && isInOptionalChain(object))) {
       // A call around the object would end an optional chain early, so the object is read again.
       // If that would repeat a call, only the check of the built-in objects after the call is left.
