@@ -83,7 +83,6 @@ export class TransactionRunner {
 
   /** Follows a slot that has thrown. Restores what this machine shares with the process. */
   abandonSlot(): void {
-    restoreBuiltIns();
     leaveHandler();
     this.endSlot();
   }

@@ -4,7 +4,7 @@
  */
 import nodeCrypto from 'node:crypto';
 import { adaptApply, adaptBind } from '../state/native-methods.ts';
-import { noteBuiltIns } from '../guards/built-ins.ts';
+import { noteBuiltIns, restoreBuiltIns } from '../guards/built-ins.ts';
 import { adaptDateTables, restoreDateTables } from '../guards/date-tables.ts';
 import { guardRandom, readExternalRandom } from '../guards/determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from '../guards/forbidden-functions.ts';
@@ -28,6 +28,10 @@ export function withPatchedGlobals<T>(kind: Patches | undefined, run: () => T): 
   patchFor(kind);
   try {
     return run();
+  } catch (error) {
+    // This must precede the removal of the patches, which it would take for a call's changes.
+    if (kind === 'copy' || kind === 'imported') restoreBuiltIns();
+    throw error;
   } finally {
     patchFor(outer);
   }

@@ -95,6 +95,14 @@ test.each(Object.entries({ ...limits, ...inLibrary }))('a command stops: %s', as
   expect(await (await start(body)).commands.add()).toBe(1);
 });
 
+test('a command that stops leaves the built-ins of the process as they were', async () => {
+  const read = () => [Object.getPrototypeOf, Reflect.get(Function.prototype, 'bind'), 'x' in {}];
+  const before = read();
+  const { commands } = await start(() => [Reflect.set(Object.prototype, 'x', 1), recurse()]);
+  await expect(commands.run()).rejects.toEqual(stopped());
+  expect(read()).toEqual(before);
+});
+
 test.each(Object.entries({ ...limits, result: overflowingProxy }))(
   'a query only fails: %s',
   async (name, body) => {

@@ -1,7 +1,6 @@
 /** Common ways to use a state behave alike at every size, and stay within the limit of a call. */
 import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
 import v8, { deserialize } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 
@@ -12,8 +11,7 @@ const createState = (length: number) => ({
 });
 type State = ReturnType<typeof createState>;
 
-// Another test may have left `bind` adapted, but not to the methods of another realm.
-const boundKeys = Function.prototype.call.bind(runInNewContext('Map.prototype.keys'));
+const boundKeys = Function.prototype.call.bind(Reflect.get(Map.prototype, 'keys'));
 
 function start(length: number, run: (state: State) => unknown) {
   const state = () => createState(length);

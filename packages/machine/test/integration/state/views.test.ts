@@ -421,8 +421,7 @@ test('the built-in methods of a collection work on a stored one, and are undone'
 });
 
 test('a write through a bound built-in method fails instead of being lost', async () => {
-  // Another test may have left `bind` adapted, but not to the methods of another realm.
-  const add = Function.prototype.call.bind(runInNewContext('Set.prototype.add'));
+  const add = Function.prototype.call.bind(Reflect.get(Set.prototype, 'add'));
   await expect(start().command(({ tags }) => void add(tags, 'y'))).rejects.toThrow(
     errorWith('RSL_UNSUPPORTED_VALUE', 'state.tags was changed through a bound method'),
   );
