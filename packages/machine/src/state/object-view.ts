@@ -1,11 +1,11 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
-import { chargeScan } from '../guards/early-steps.ts';
+import { chargeScan, chargeSteps, stepCosts } from '../guards/early-steps.ts';
 import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
 import { Cell, type Fields } from './cell.ts';
-import { inspectKey, inspectView, keyList, View, type ViewOwner } from './view.ts';
+import { allKeys, inspectKey, inspectView, keyList, View, type ViewOwner } from './view.ts';
 
 /** Holds the place of a deleted property until the commit, so that an undo restores the order. */
 const deleted = Symbol('deleted');
@@ -101,14 +101,16 @@ export class ObjectView extends ProxyView {
 
   ownKeys(): string[] {
     this.owner.onKeysListed(this);
+    this.owner.onRead(this, keyList);
     return this.listKeys();
   }
 
   listKeys(): string[] {
     const data = this.cell.data as Fields;
     const late = this.lateKeys;
-    this.owner.onRead(this, keyList);
-    const keys = Object.keys(data).filter((key) => data[key] !== deleted);
+    let keys = Object.keys(data);
+    // A deleted key has a step of the commit that removes it.
+    if (this.owner.commitSteps.length > 0) keys = keys.filter((key) => data[key] !== deleted);
     chargeScan(keys.length, 10 * (keys.length + 1));
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
@@ -116,8 +118,20 @@ export class ObjectView extends ProxyView {
     return Object.keys(Object.fromEntries(all.map((key) => [key, 0])));
   }
 
-  override readInto({ items }: Contents): void {
-    for (const key of this.listKeys()) items.push(key, this.get(objectTarget, key));
+  /** Counts as one read of the whole object, which keeps the read set of a watch small. */
+  override readInto(contents: Contents): void {
+    const { owner } = this;
+    const data = this.cell.data as Fields;
+    owner.onRead(this, allKeys);
+    const keys = this.listKeys();
+    chargeSteps(stepCosts.stateRead * keys.length);
+    const items = (contents.items = new Array<unknown>(2 * keys.length));
+    for (let i = 0; i < keys.length; i += 1) {
+      const key = (items[2 * i] = keys[i] as string);
+      const item = data[key];
+      if (item === undefined && key === 'toJSON') owner.onToJsonRead(this);
+      items[2 * i + 1] = item instanceof Cell ? owner.reach(this, key, item) : item;
+    }
   }
 
   assign(key: string, value: unknown): void {

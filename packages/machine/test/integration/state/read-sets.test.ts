@@ -101,6 +101,8 @@ const sumOfRows = (count: number) => (state: State) =>
 
 test.each<[string, read: Body, unrelated: Body, related: Body]>([
   ['a field', (s) => row(s, 1).n, (s) => (row(s, 1).note = 'a'), (s) => (row(s, 1).n = 9)],
+  ['a returned row', (s) => row(s, 1), (s) => (row(s, 2).n = 9), (s) => (row(s, 1).n = 9)],
+  ['the keys of a row', (s) => row(s, 1), (s) => (row(s, 1).n = 1), (s) => (row(s, 1).note = 'a')],
   ['a value', (s) => row(s, 1).n, (s) => (row(s, 1).n = 1), (s) => s.rows.set(1, createRow(1))],
   ['a date', (s) => row(s, 1).at, (s) => row(s, 2).at.setTime(9), (s) => row(s, 1).at.setTime(9)],
   ['a missing key', (s) => s.tags.has(-0), (s) => s.tags.add('0'), (s) => s.tags.add(0)],
