@@ -34,7 +34,7 @@ export const tags = {
 
 const byteOrderMark = 0xfeff;
 // Node 20 has `isWellFormed`, but the ES2023 types do not.
-const { isWellFormed } = String.prototype as unknown as { isWellFormed(this: string): boolean };
+const { isWellFormed } = String.prototype as unknown as { isWellFormed: () => boolean };
 
 /**
  * True if a token preserves the string exactly. UTF-8 cannot encode lone surrogates, and
