@@ -9,7 +9,7 @@ export type { CopyGuards } from './patches/copy-guards.ts';
 export type { Guard, Source } from './guards/determinism.ts';
 export { GuardError, NondeterminismError } from './guards/guard-error.ts';
 export { findLimitError, throwIfLimit } from './guards/runtime-limits.ts';
-export { defaultQueryTimeoutMs } from './patches/time-limit.ts';
+export { defaultQueryTimeoutMs, hasWatchdogThread, pollsLeft } from './patches/time-limit.ts';
 export { definitionOfCopy } from './releases/copy-definition.ts';
 export { contextMembers } from './execution/context.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';

@@ -39,6 +39,7 @@ class ProcessHeap implements Heap {
   readonly sizeBytes: number;
   saveBytes = 0;
   clientBytes = 0;
+  readonly caches = new Set<{ drop(): void }>();
   readonly #systemBytes: number;
   #collection: Promise<void> | undefined;
 

@@ -14,17 +14,20 @@ import {
 import { validateArgument } from '../codec/schemas.ts';
 import { callsByName, consistencyOf } from '../definition/calls.ts';
 import type { QueryCallOptions } from '../definition/definition.ts';
-import { checkArgument } from '../definition/handler-table.ts';
+import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 import { withPatchedGlobals } from '../patches/global-patches.ts';
+import { extendTimeLimit } from '../patches/time-limit.ts';
+import { setReflectionGuards, withReflectionGuards } from '../guards/frozen-objects.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts } from './machine-releases.ts';
 import type { ReadSet } from '../state/read-sets.ts';
+import { Scan, type ScanOptions } from '../state/scan.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { StateStorage } from '../storage/state-storage.ts';
 import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
-import { copyValue } from '../values/value-codec.ts';
+import { copyValue, readValue, tokensOf } from '../values/value-codec.ts';
 import { mapStack, mistakeOf } from './command-errors.ts';
 
 /** An encoded query that may have hung another replica. For `@rsl/client`. */
@@ -45,6 +48,13 @@ export class QueryRunner {
   readonly #storage: StateStorage;
   /** A query runs only here, so its limit is this node's share of its heap, and not the group's. */
   readonly #memoryBytesMax = (processHeap()?.sizeBytes ?? 2 ** 32) / 3;
+  /** The queries that have had to run again, because they could tell frozen copies from views. */
+  readonly #needingViews = new WeakSet<Handler>();
+  readonly #scanOptions: ScanOptions = {
+    isRecordingReads: () => this.#changes.recording?.isPrecise === true,
+    isAllowed: () => this.#isScanAllowed(),
+    onCopied: extendTimeLimit,
+  };
 
   constructor(parts: MachineParts, state: Transactions, storage: StateStorage) {
     this.#active = parts.active;
@@ -62,7 +72,7 @@ export class QueryRunner {
       const { consistency: _, ...callOptions } = options;
       const handler = this.#active.queries.find(name);
       if (handler !== undefined) checkArgument(handler, args);
-      const call = { name, args: copyValue(args, 'args') };
+      const call = repeatable({ name, args });
       // The caller gets a copy, so that it can neither change the state nor see it change.
       const run = () => this.#runQuery(call, (result) => copyValue(result, 'result'));
       if (internals !== undefined) return internals.query(level, callOptions, run);
@@ -73,9 +83,8 @@ export class QueryRunner {
   }
 
   /** Runs a query of the active release at once, and returns a copy of its result. */
-  queryNow({ args, name }: Invocation): unknown {
-    const call = { name, args: copyValue(args, 'args') };
-    return this.#runQuery(call, (result) => copyValue(result, 'result'));
+  queryNow(call: Invocation): unknown {
+    return this.#runQuery(repeatable(call), (result) => copyValue(result, 'result'));
   }
 
   query(bytes: Uint8Array): Uint8Array {
@@ -84,7 +93,7 @@ export class QueryRunner {
 
   #tokensOfResult(bytes: Uint8Array): unknown[] {
     handlerOfCall(this.#active.queries, bytes); // Refuses an unknown name before decoding.
-    const call = this.#codec.decodeCommand(bytes);
+    const call = () => this.#codec.decodeCommand(bytes);
     const encode = (result: unknown) => this.#codec.tokensOfResult(resultKinds.value, result);
     try {
       return this.#runQuery(call, encode);
@@ -108,6 +117,7 @@ export class QueryRunner {
       // Pack afterwards, because msgpackr would not recover from an interruption.
       return outcomes.map((outcome) => () => packTokens(outcome()));
     } finally {
+      setReflectionGuards(/* turnsOn */ false);
       this.#changes.stopRecording();
       this.#state.endInterruptedRead();
     }
@@ -120,27 +130,63 @@ export class QueryRunner {
     return withPatchedGlobals(isGuarded ? kind : 'unguarded', run);
   }
 
-  /** `detach` must turn the result into a value that holds no part of the state. */
-  #runQuery<T>({ name, args: input }: Invocation, detach: (result: unknown) => T): T {
-    const { queries, timeLimit } = this.#active;
-    const handler = queries.get(name);
+  /**
+   * `readCall` must return a new argument each time, because a query may change it, and then run
+   * again. `detach` must turn the result into a value that holds no part of the state.
+   */
+  #runQuery<T>(readCall: () => Invocation, detach: (result: unknown) => T): T {
+    const call = readCall();
+    const { code, queries, timeLimit } = this.#active;
+    const handler = queries.get(call.name);
+    if (code.throwsOnFrozenWrites === undefined || this.#needingViews.has(handler))
+      return this.#runOnce(handler, call.args, detach);
+    const scan = new Scan(this.#scanOptions, timeLimit.extensionMsMax);
+    try {
+      const result = this.#runOnce(handler, call.args, detach, scan);
+      if (!scan.needsViews) return result;
+    } catch (error) {
+      // Only a view can say which part of the state the query has tried to change.
+      const isDeliberate = error instanceof ApplicationError || mistakeOf(error) === 'timeout';
+      if (!scan.hasStarted || (isDeliberate && !scan.needsViews)) throw error;
+    }
+    if (scan.needsViews) this.#needingViews.add(handler);
+    const result = this.#runOnce(handler, readCall().args, detach);
+    this.#needingViews.add(handler);
+    return result;
+  }
+
+  #runOnce<T>(handler: Handler, input: unknown, detach: (result: unknown) => T, scan?: Scan): T {
+    const { name } = handler;
+    const { timeLimit } = this.#active;
     const args = validateArgument(handler, input, this.#active);
     const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
-    return this.#state.read((state) => {
-      const runInTime = (): unknown => timeLimit.run(handler.label, () => run(state, args));
-      let result: unknown;
-      try {
-        result = checkSynchronous(name, this.#withPatches(runInTime));
-      } catch (cause) {
-        throw withArgument(this.#queryErrorOf(name, cause), args);
-      }
-      try {
-        return detach(result);
-      } catch (cause) {
-        throw findLimitError(cause) === undefined ? cause : this.#queryErrorOf(name, cause);
-      }
-    }, this.#memoryBytesMax);
+    return this.#state.read(
+      (state) => {
+        const runGuarded = () => withReflectionGuards(scan !== undefined, () => run(state, args));
+        const runInTime = (): unknown => timeLimit.run(handler.label, runGuarded);
+        let result: unknown;
+        try {
+          result = checkSynchronous(name, this.#withPatches(runInTime));
+        } catch (cause) {
+          throw withArgument(this.#queryErrorOf(name, cause), args);
+        }
+        try {
+          return detach(result);
+        } catch (cause) {
+          throw findLimitError(cause) === undefined ? cause : this.#queryErrorOf(name, cause);
+        }
+      },
+      this.#memoryBytesMax,
+      scan,
+    );
+  }
+
+  #isScanAllowed(): boolean {
+    const startMs = performance.now();
+    const isAllowed = this.#active.code.throwsOnFrozenWrites?.() === true;
+    extendTimeLimit(performance.now() - startMs);
+    return isAllowed;
   }
 
   #queryErrorOf(query: string, cause: unknown): Error {
@@ -160,6 +206,12 @@ export class QueryRunner {
       return withoutErrorData(fields, (error as Error).message);
     }
   }
+}
+
+/** Copies the argument now, and returns a function that gives a new copy each time. */
+function repeatable({ args, name }: Invocation): () => Invocation {
+  const tokens = tokensOf('unused header', args, 'args');
+  return () => ({ name, args: readValue(tokens, /* position */ 1) });
 }
 
 function textOf(exception: unknown): string {

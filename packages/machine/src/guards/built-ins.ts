@@ -4,6 +4,7 @@
  */
 import { compileFunction } from 'node:vm';
 import { refuseIfInCall } from './determinism.ts';
+import { isReflectionGuarded, withReflectionGuards } from './frozen-objects.ts';
 
 /** The prototypes that the values of a state or of an argument lead to. */
 export const builtInPrototypes: ReadonlySet<object> = new Set([
@@ -31,6 +32,7 @@ let baseline: Baseline | undefined;
 /** Accepts the current contents, which the application may have changed between two calls. */
 export function noteBuiltIns(): void {
   if (baseline?.isIntact() === true) return;
+  if (isReflectionGuarded()) return withReflectionGuards(/* turnsOn */ false, noteBuiltIns);
   if (baseline === undefined) protectMethods();
   const properties: Baseline['properties'] = new Map();
   const values: unknown[] = [];

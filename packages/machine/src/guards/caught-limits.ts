@@ -4,6 +4,7 @@
  * does next. Queries and schemas may handle such an error, because no other replica repeats them.
  */
 import { currentPhase } from './determinism.ts';
+import { noteCaught } from './frozen-objects.ts';
 import { findLimitError } from './runtime-limits.ts';
 
 /**
@@ -15,7 +16,10 @@ let limit: Error | undefined;
 
 /** Throws if `exception`, or an earlier one of the running call, reports a limit. */
 export function checkCaught(exception: unknown): void {
-  if (currentPhase() === 'local') return forgetCaughtLimit();
+  if (currentPhase() === 'local') {
+    forgetCaughtLimit();
+    return noteCaught(exception);
+  }
   limit ??= findLimitError(exception);
   if (limit === undefined) caughtErrors.unchecked -= 1;
   throwIfLimitCaught();

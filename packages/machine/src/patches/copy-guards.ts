@@ -20,6 +20,7 @@ import {
   type Source,
 } from '../guards/determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from '../guards/forbidden-functions.ts';
+import { withReflectionGuards } from '../guards/frozen-objects.ts';
 import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import { copyDate } from '../guards/guarded-date.ts';
@@ -78,8 +79,10 @@ export class CopyGuards {
 
   /** Runs top-level code, which gets a fixed clock and fixed random numbers. */
   load<T>(run: () => T, onRead: SetUp['onRead']): T {
+    const setUp = { name: 'its top-level code', isTopLevel: true, timeMs: 0, onRead };
     try {
-      return runSetUp({ name: 'its top-level code', isTopLevel: true, timeMs: 0, onRead }, run);
+      // The code may keep a function, as in `const { isFrozen } = Object`.
+      return withReflectionGuards(/* turnsOn */ true, () => runSetUp(setUp, run));
     } finally {
       noteBuiltIns(); // A polyfill is not the mistake of the call that loads it.
       throwIfLimitCaught();

@@ -4,6 +4,9 @@
  * A call is ended in the application's own loops and functions, which a copy makes poll the limit.
  * A call that a client has *resent* may have hung another replica, so it also runs under a timeout
  * of `vm`. That ends packages and regular expressions too, but is too slow for every call.
+ *
+ * Reading the clock costs more than an iteration of a fast loop, so such a loop reads it rarely. In
+ * case the loop turns slow, the watchdog's thread regularly makes the next poll read the clock.
  */
 import { type Context, createContext, Script } from 'node:vm';
 import { currentPhase, refuse } from '../guards/determinism.ts';
@@ -12,8 +15,10 @@ import { GuardError } from '../guards/guard-error.ts';
 
 /** A replica must answer before its client leaves, which is after 2 s. */
 export const defaultQueryTimeoutMs = 1_500;
-/** The polls between two readings of the clock. */
-const pollsPerCheck = 4;
+/** The polls between two readings of the clock double while those are less than this far apart. */
+const checkIntervalMsMin = 0.1;
+const pollsPerCheckMin = 4;
+const pollsPerCheckMax = 1_024;
 /** The resent calls that start within this time share one timeout, which is longer by as much. */
 const sharedMs = 10;
 /** The timeout comes this much later than a poll would, because only a poll lets code clean up. */
@@ -35,18 +40,31 @@ export interface CallWatchdog {
   endCall(): void;
 }
 
+/** Counts the polls until the next reading of the clock. The watchdog's thread sets it to 0. */
+export const pollsLeft: Int32Array = /* @__PURE__ */ createSharedInteger();
+/** The watchdog's thread sets this to 1 once it runs. */
+export const hasWatchdogThread: Int32Array = /* @__PURE__ */ createSharedInteger();
+
+function createSharedInteger(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(4));
+}
+
 interface TimedCall {
   readonly name: string;
   readonly limitMs: number;
-  pollsLeft: number;
+  /** `limitMs`, plus the time that does not count against it. */
+  allowedMs: number;
+  readonly hasWatchdog: boolean;
+  pollsPerCheck: number;
   readonly startMs: number;
+  /** The time from the start to the latest check. */
+  elapsedMs: number;
   /** The process's CPU time at the first check after a millisecond, which few calls reach. */
   startCpu: NodeJS.CpuUsage | undefined;
   /** Defined once the time is up. */
   error: GuardError | undefined;
 }
 
-/** V8 reads a field of a constant faster than a variable of a module. */
 const running: { call: TimedCall | undefined } = { call: undefined };
 
 export class TimeLimit {
@@ -60,19 +78,28 @@ export class TimeLimit {
     this.#options = options;
   }
 
+  /** How far the library should extend a call's limit at most. A resent call's timeout is fixed. */
+  get extensionMsMax(): number {
+    return this.#unreported === undefined ? this.limitMs / 3 : 0;
+  }
+
   /** Calls `call`, which `name` identifies in errors. Throws RSL_TIME_LIMIT, or its own error. */
   run<T>(name: string, call: () => T): T {
     const { limitMs, onExceeded, watchdog } = this.#options;
     const timed: TimedCall = {
       name,
       limitMs,
-      pollsLeft: pollsPerCheck,
+      allowedMs: limitMs,
+      hasWatchdog: watchdog !== undefined && hasWatchdogThread[0] === 1,
+      pollsPerCheck: pollsPerCheckMin,
       // Only a copy polls. In imported code, reading the patched clock would make a watch polled.
       startMs: runningCodeKind() === 'imported' ? 0 : performance.now(),
+      elapsedMs: 0,
       startCpu: undefined,
       error: undefined,
     };
     const isWatched = !this.#unreported && watchdog?.tryBeginCall(name, limitMs);
+    pollsLeft[0] = pollsPerCheckMin;
     running.call = timed;
     try {
       return call();
@@ -167,26 +194,40 @@ const timeLimitError = (name: string, limitMs: number): GuardError =>
 /** True if a poll has ended the running call. Its `finally` blocks have then failed too. */
 export const isTimeUp = (): boolean => running.call?.error !== undefined;
 
+/** Keeps `ms`, which the library has spent within the running call, from counting against it. */
+export function extendTimeLimit(ms: number): void {
+  if (running.call !== undefined) running.call.allowedMs += ms;
+}
+
 /** Once the time is up, every further poll throws, so no `catch` can keep a loop going. */
-export function pollTimeLimit(): void {
-  const { call } = running;
-  if (call !== undefined && (call.pollsLeft -= 1) <= 0) check(call);
+export const pollTimeLimit: () => void = /* @__PURE__ */ createPoll(running, pollsLeft);
+
+/** V8 treats the parameters as constants, unlike the variables of a bundled module. */
+function createPoll(current: typeof running, polls: Int32Array): () => void {
+  return () => {
+    const { call } = current;
+    if (call !== undefined && ((polls[0] as number) -= 1) <= 0) check(call);
+  };
 }
 
 function check(call: TimedCall): void {
+  const previousMs = call.elapsedMs;
   // A file that the call is loading must not be left half evaluated.
-  if (currentPhase() === 'local' && hasUsedItsTime(call))
+  const isLocal = currentPhase() === 'local';
+  if (isLocal && hasUsedItsTime(call))
     refuse(() => (call.error = timeLimitError(call.name, call.limitMs)));
-  call.pollsLeft = pollsPerCheck;
+  const isFast = isLocal && call.hasWatchdog && call.elapsedMs - previousMs < checkIntervalMsMin;
+  const next = isFast ? Math.min(2 * call.pollsPerCheck, pollsPerCheckMax) : pollsPerCheckMin;
+  pollsLeft[0] = call.pollsPerCheck = next;
 }
 
 /** The process must also have used that much CPU time, which it does not while it is paused. */
 function hasUsedItsTime(call: TimedCall): boolean {
-  const elapsedMs = performance.now() - call.startMs;
+  const elapsedMs = (call.elapsedMs = performance.now() - call.startMs);
   if (elapsedMs >= 1) call.startCpu ??= process.cpuUsage();
-  if (elapsedMs <= call.limitMs) return false;
+  if (elapsedMs <= call.allowedMs) return false;
   const { system, user } = process.cpuUsage(call.startCpu);
-  return (system + user) / 1_000 > call.limitMs && !isDebugged();
+  return (system + user) / 1_000 > call.allowedMs && !isDebugged();
 }
 
 const isDebugged = (): boolean =>

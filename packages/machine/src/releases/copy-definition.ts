@@ -15,6 +15,7 @@ import {
 } from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../patches/global-patches.ts';
 import { resetSteps } from '../guards/early-steps.ts';
+import { setReflectionGuards } from '../guards/frozen-objects.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import { isTimeUp } from '../patches/time-limit.ts';
 import { running, type ViewRules } from '../state/view-rules.ts';
@@ -89,6 +90,7 @@ export function definitionOfCopy(
 
 /** Returns the call's refusal, which replaces whatever it has returned or thrown. */
 function endLocalCall(): Error | undefined {
+  setReflectionGuards(/* turnsOn */ false);
   restoreBuiltIns();
   const refusal = callRefusal();
   leaveLocalCall();

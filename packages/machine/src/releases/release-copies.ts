@@ -15,6 +15,8 @@ export interface LoadedRelease {
   readonly isEarly?: boolean;
   /** True if the writes of a store enter the checksums of this release's slots. */
   readonly hashesSql?: boolean;
+  /** True if every write of the code to a frozen object throws. The first call may be slow. */
+  throwsOnFrozenWrites?(): boolean;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

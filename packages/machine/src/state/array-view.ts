@@ -12,7 +12,14 @@ import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/con
 import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';
 import { createTarget, ProxyView } from './object-view.ts';
-import { allKeys, keyList, ViewIterator, viewOf, type ViewOwner } from './view.ts';
+import {
+  allKeys,
+  iteratorResultOf,
+  keyList,
+  ViewIterator,
+  viewOf,
+  type ViewOwner,
+} from './view.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 type Move = { readonly start: number; readonly added: number; removed: number };
@@ -326,7 +333,9 @@ export class ArrayView extends ProxyView {
     const copy = this.slice();
     const { writeCount } = owner;
     method.apply(copy, args);
-    // A query learns that it cannot sort the state even if the elements are in order.
+    // A query learns that it cannot sort the state even if the elements are in order. But sorting
+    // fewer than two elements writes nothing, so a frozen copy of the array could not refuse it.
+    if (data.length < 2 && owner.isInQuery) return this.value;
     const needsUndo = this.#beginWrite(data.length, copy.length);
     owner.addToChecksum('reorder');
     // A comparison that writes may have moved an element, which then ends up in two places.
@@ -359,7 +368,7 @@ class ElementIterator extends ViewIterator {
     const index = this.#index;
     const done = index >= this.#data.length;
     this.#index = done ? Infinity : index + 1;
-    return { value: done ? undefined : this.#view.reach(this.#data[index], index), done };
+    return iteratorResultOf(done ? undefined : this.#view.reach(this.#data[index], index), done);
   }
 }
 

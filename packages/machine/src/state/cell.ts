@@ -29,12 +29,15 @@ export class Cell {
   bits: number;
   /** Identifies the cell in read sets. It is 0 until a watched query reads the cell. */
   number: number;
+  /** Locates the cell's frozen copy; see row-cache.ts. It is 0 until a query scans the cell. */
+  rowNumber: number;
 
   constructor(tag: number, data: unknown) {
     this.data = data;
     this.viewIndex = 0;
     this.bits = tag;
     this.number = 0;
+    this.rowNumber = 0;
   }
 
   /** One of the `tags` of the encoding. */

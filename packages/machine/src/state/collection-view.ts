@@ -19,6 +19,7 @@ import {
   EntryKey,
   inspectKey,
   inspectView,
+  iteratorResultOf,
   keyList,
   View,
   ViewIterator,
@@ -164,13 +165,20 @@ class TableIterator extends ViewIterator {
     this.#deletionCount = view.deletionCount;
   }
 
+  /** Is small, so that V8 inlines it into a loop, and then allocates no result. */
   next(): IteratorResult<unknown> {
+    const value = this.#advance();
+    const done = this.#table === undefined;
+    return iteratorResultOf(value, done);
+  }
+
+  #advance(): unknown {
     const view = this.#view;
     const { table } = view;
     if (this.#table !== table) this.#position = 0; // The collection was cleared.
     const position = this.#table === undefined ? -1 : table.next(this.#position);
     this.#table = position < 0 ? undefined : table;
-    if (position < 0) return { value: undefined, done: true };
+    if (position < 0) return undefined;
     this.#position = position + table.width;
     this.#count += 1;
     chargeScan(this.#count);
@@ -181,7 +189,7 @@ class TableIterator extends ViewIterator {
       key = view.owner.reach(view, new EntryKey('keys', number), key);
     }
     const value = part === 'keys' || table.width === 1 ? key : view.valueAt(position);
-    return { value: part === 'entries' ? [key, value] : value, done: false };
+    return part === 'entries' ? [key, value] : value;
   }
 }
 

@@ -78,6 +78,11 @@ class Recorder {
   #rootKeys = new Set<unknown>();
   #lastCellNumber = 0;
 
+  /** False once the query has read so much that only its reads of the root matter. */
+  get isPrecise(): boolean {
+    return !this.#hasTooMany;
+  }
+
   start(): void {
     this.#ids[0] = replacementId;
     this.#count = 1;

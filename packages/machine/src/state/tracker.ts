@@ -26,7 +26,9 @@ import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
 import { LoggerReads } from './logger-reads.ts';
 import { ObjectView } from './object-view.ts';
 import type { ReadSets } from './read-sets.ts';
+import { RowCache } from './row-cache.ts';
 import { OpenSaves } from './save-source.ts';
+import type { Scan } from './scan.ts';
 import { shareIfShort } from './short-strings.ts';
 import type { Transactions } from './transactions.ts';
 import { running } from './view-rules.ts';
@@ -55,6 +57,9 @@ export class Tracker implements Transactions, ViewOwner {
   readonly undoSteps: (() => void)[] = [];
   readonly commitSteps: (() => void)[] = [];
   readonly #meter = new CallMeter();
+  readonly #rows = new RowCache();
+  /** Defined while a query runs that may get frozen copies in place of views. */
+  #scan: Scan | undefined;
   writeCount = 0;
   /** Set only while the history is read. */
   listener: WriteListener | undefined;
@@ -95,6 +100,7 @@ export class Tracker implements Transactions, ViewOwner {
   /** Replaces the state with the cell that a load has built, or with a copy of an object. */
   replace(state: object): void {
     this.#root = state instanceof Cell ? state : this.#copyState(state);
+    this.#rows.drop();
     this.#readSets.onReplaced();
   }
 
@@ -145,10 +151,11 @@ export class Tracker implements Transactions, ViewOwner {
     this.commitSteps.length = 0;
   }
 
-  read<T>(query: (state: object) => T, memoryBytesMax: number): T {
+  read<T>(query: (state: object) => T, memoryBytesMax: number, scan?: Scan): T {
     // Application code may look at the state in the middle of a call.
     if (this.#mode !== 'idle') return query(this.reach(undefined, undefined, this.#root));
     this.#startCall('read', memoryBytesMax);
+    this.#scan = scan;
     try {
       return query(this.reach(undefined, undefined, this.#root));
     } finally {
@@ -190,6 +197,7 @@ export class Tracker implements Transactions, ViewOwner {
   #dropViews(): void {
     this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
+    this.#scan = undefined;
     this.#deferred = undefined;
     forgetIndexedArrays();
     this.#drafts = this.#loggerReads = this.#listedView = this.#lastCollection = undefined;
@@ -201,12 +209,24 @@ export class Tracker implements Transactions, ViewOwner {
     return this.#readSets.recording !== undefined;
   }
 
+  get isInQuery(): boolean {
+    return this.#mode === 'read';
+  }
+
   onRead(view: View, key: unknown): void {
     chargeSteps(stepCosts.stateRead);
     this.#readSets.recording?.onRead(view, key);
+    if (this.#scan !== undefined && key === allKeys) this.#scan.onLoop(view.cell);
   }
 
   reach(parent: View | undefined, key: unknown, cell: Cell): object {
+    const scan = this.#scan;
+    if (scan === undefined || parent === undefined) return this.#reachView(parent, key, cell);
+    const mayBeRow = this.#viewOf(cell) === undefined && this.#isCurrent(parent);
+    return (mayBeRow && scan.rowOf(cell, this.#rows)) || this.#reachView(parent, key, cell);
+  }
+
+  #reachView(parent: View | undefined, key: unknown, cell: Cell): object {
     const isInCall = this.#mode !== 'idle';
     if (parent !== undefined && !this.#isCurrent(parent) && isInCall && !this.#isPeeking)
       throw keptViewError();
@@ -337,7 +357,10 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   lookUp(value: unknown): unknown {
-    return isObject(value) ? (this.#findCell(value) ?? value) : value;
+    if (!isObject(value)) return value;
+    const cell = this.#findCell(value);
+    if (cell === undefined) this.#scan?.checkKey(value);
+    return cell ?? value;
   }
 
   #findCell(value: object): Cell | undefined {
@@ -357,6 +380,7 @@ export class Tracker implements Transactions, ViewOwner {
     this.#meter.add(bytes);
     this.writeCount += 1;
     this.saves.preserve(view.cell);
+    this.#rows.forget(view);
   }
 
   onChange(view: View, key: unknown, spliceStart?: number): void {
@@ -400,6 +424,7 @@ export class Tracker implements Transactions, ViewOwner {
   #place(view: View): Cell {
     const { cell } = view;
     if (!this.#isCurrent(view)) throw keptViewError();
+    if (cell.data !== undefined && !cell.isShared) this.#rows.forget(view.parent);
     if (cell.data !== undefined || (view as Draft).placeCount++ > 0) cell.markShared();
     return cell;
   }
@@ -478,8 +503,7 @@ export class Tracker implements Transactions, ViewOwner {
       const item = items[i];
       const row = isObject(item) ? deferred?.findNext(item) : undefined;
       if (row !== undefined) {
-        items[i] = row;
-        row.markShared();
+        items[i] = row.isShared ? row : this.#place(this.#viewOf(row) as View);
         checksum = mix(~checksum, this.idOf(row));
       } else if (isObject(item)) {
         const view = this.#findView(item) ?? this.#createNew(draft, keyAt(tag, items, i), item);

@@ -3,6 +3,7 @@ import { isRslError, QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Store } from '../definition/store.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
+import type { Scan } from './scan.ts';
 
 export interface Transactions {
   /** How often the latest transaction has written, if that is known. */
@@ -18,8 +19,11 @@ export interface Transactions {
   commit(hashesStore: boolean): number;
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */
   rollBack(exception: unknown): void;
-  /** Runs `query`, which cannot change the state. Its result must not hold parts of the state. */
-  read<T>(query: (state: object) => T, memoryBytesMax: number): T;
+  /**
+   * Runs `query`, which cannot change the state. Its result must not hold parts of the state. With
+   * `scan`, it may get frozen copies in place of views.
+   */
+  read<T>(query: (state: object) => T, memoryBytesMax: number, scan?: Scan): T;
   /** Ends a `read` whose `finally` blocks a timeout has skipped, if there is one. */
   endInterruptedRead(): void;
   /** Frees what the transactions of a slot have used, once their results are encoded. */

@@ -28,6 +28,7 @@ import {
 import { earlyChecks } from './early-checks.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
+import { mayIgnoreWrites } from './ignored-writes.ts';
 import type { Imports } from './imports.ts';
 import type { CheckHooks, createChecks } from './inserted-checks.ts';
 import { hashesSqlIn } from './library-needs.ts';
@@ -67,9 +68,14 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
   const hashesSql = hashesSqlIn(copy);
   // The version that began to hash SQL also changed the views of the state.
   const rules = hashesSql ? 'copy' : 'earlier-copy';
+  let throwsOnWrites: boolean | undefined;
+  // An earlier copy may not report the errors that it catches.
+  const throwsOnFrozenWrites = (): boolean =>
+    (throwsOnWrites ??= rules === 'copy' && !mayIgnoreWrites(copy, script.map));
+  const release = { isEarly: isEarlyCopy(copy), hashesSql, mapStack, throwsOnFrozenWrites };
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack, rules);
-    return { kind: 'copy', isEarly: isEarlyCopy(copy), hashesSql, definition, mapStack, reload };
+    return { ...release, kind: 'copy', definition, reload };
   };
   return reload();
 }

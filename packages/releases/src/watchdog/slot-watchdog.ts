@@ -18,7 +18,7 @@ import {
 } from '@rsl/core';
 import { describePlace } from '@rsl/core/internal';
 import { jsRuntime, messageOf, resolveWorkerModule } from '@rsl/core/protocol';
-import type { MachineWatchdog } from '@rsl/machine/internal';
+import { hasWatchdogThread, type MachineWatchdog, pollsLeft } from '@rsl/machine/internal';
 import {
   hasHostMarker,
   type Marker,
@@ -113,7 +113,7 @@ function startWatching(logger: Logger): WatchedThread {
     const wasDebugged = inspector && inspector.url() !== undefined;
     if (inspector)
       Reflect.defineProperty(globalThis, Symbol.for(inspectorUrlKey), { value: inspector.url });
-    const workerData = { work: thread.work, wasDebugged };
+    const workerData = { work: thread.work, wasDebugged, hasWatchdogThread, pollsLeft };
     const options = { workerData, name: 'rsl-watchdog' };
     const entry = jsRuntime.workerEntryOf(threadFile, options.name);
     new threads.Worker(entry, options).on('error', warn).unref();

@@ -20,10 +20,13 @@ import {
 const pollMs = 50;
 const reportAfterMs = 5_000;
 
-const { wasDebugged, work } = workerData as {
+const { hasWatchdogThread, pollsLeft, wasDebugged, work } = workerData as {
   readonly work: WatchedWork;
   /** Whether the inspector was open at the start. */
   readonly wasDebugged: boolean;
+  /** These two belong to the time limit of queries; see time-limit.ts in `@rsl/machine`. */
+  readonly hasWatchdogThread: Int32Array;
+  readonly pollsLeft: Int32Array;
 };
 const never = new Int32Array(new SharedArrayBuffer(4));
 
@@ -31,6 +34,12 @@ const read = (cell: number): number => Atomics.load(work.cells, cell);
 /** A run is identified by the state with which it began. */
 const isRunning = (run: number): boolean =>
   [run, withPhase(run, phases.marked)].includes(read(cells.state));
+
+/** Waits for the next poll, and then makes a running query read the clock. */
+function pause(): void {
+  Atomics.wait(never, 0, 0, pollMs);
+  Atomics.store(pollsLeft, 0, 0);
+}
 
 function print(event: string, handler: string, stack: readonly string[], text: string): void {
   const [slot] = work.slot;
@@ -86,7 +95,7 @@ async function watch(run: number): Promise<void> {
       if (isDebugged) timedMs = 0;
       isReported = true;
     }
-    Atomics.wait(never, 0, 0, pollMs);
+    pause();
     if (timeoutMs > 0) timedMs += pollMs;
   }
 }
@@ -96,9 +105,10 @@ function kill(handler: string, timeoutMs: number): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
+Atomics.store(hasWatchdogThread, 0, 1);
 for (;;) {
   const state = read(cells.state);
-  Atomics.wait(never, 0, 0, pollMs);
+  pause();
   if (read(cells.state) !== state) continue;
   if ((state & phaseMask) === phases.running) await watch(state);
   else {

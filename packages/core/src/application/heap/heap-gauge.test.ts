@@ -18,3 +18,18 @@ test.each(holders)('does not count %s that are released during a collection', as
   await gauge.collect();
   expect([gauge.liveBytes, gauge.state]).toEqual([490, 'full']);
 });
+
+test('drops the caches before they can count as live objects', () => {
+  const usage = { oldBytes: 400, youngBytes: 0 };
+  const heap = {
+    sizeBytes: 1_000,
+    caches: new Set([{ drop: () => (usage.oldBytes = 300) }]),
+    measure: () => usage,
+    collectGarbage: async () => {},
+  };
+  const gauge = new HeapGauge(heap, systemClock, () => {});
+  gauge.update(usage);
+  expect(usage.oldBytes).toBe(400);
+  gauge.update({ oldBytes: 401, youngBytes: 0 });
+  expect(usage.oldBytes).toBe(300);
+});

@@ -69,7 +69,10 @@ export class HeapGauge {
     this.usedBytes = usedBytes;
     this.liveBytes = Math.min(this.liveBytes, usedBytes);
     if (usedBytes <= this.limitBytes) this.state = 'ok';
-    else if (this.#isCollectionDue()) void this.collect();
+    else {
+      for (const cache of this.#heap.caches ?? []) cache.drop();
+      if (this.#isCollectionDue()) void this.collect();
+    }
   }
 
   #countedBytesOf({ oldBytes }: HeapUsage): number {
