@@ -146,8 +146,8 @@ export class QueryRunner {
       if (!scan.needsViews) return result;
     } catch (error) {
       // Only a view can say which part of the state the query has tried to change.
-      const isDeliberate = error instanceof ApplicationError || mistakeOf(error) === 'timeout';
-      if (!scan.hasStarted || (isDeliberate && !scan.needsViews)) throw error;
+      const mayHaveWritten = scan.hasStarted && error instanceof QueryFailedError;
+      if (!mayHaveWritten && !scan.needsViews) throw error;
     }
     if (scan.needsViews) this.#needingViews.add(handler);
     const result = this.#runOnce(handler, readCall().args, detach);
