@@ -24,6 +24,8 @@ export type PackageBuildOptions = {
   /** Maps the name of each file that is copied next to the entry points to its source file. */
   readonly assets?: Readonly<Record<string, string>>;
   readonly esbuildPlugins?: Options['esbuildPlugins'];
+  /** These change the output of the production build. */
+  readonly productionPlugins?: Options['plugins'];
 };
 
 /**
@@ -117,6 +119,7 @@ function configureJavaScript(
     ],
     define: { CONTRACTS: String(name === 'development') },
     esbuildPlugins: buildOptions.esbuildPlugins ?? [],
+    plugins: (name === 'production' && buildOptions.productionPlugins) || [],
     esbuildOptions(options) {
       options.minifySyntax = name === 'production';
       options.legalComments = 'inline';

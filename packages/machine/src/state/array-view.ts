@@ -160,9 +160,11 @@ export class ArrayView extends ProxyView {
   }
 
   get(_: object, key: string | symbol): unknown {
-    if (key === viewKey) return this;
-    if (key === elementKey) return this.#elementAt(indexed.index);
-    if (key === 'length') return this.#dataFor(key).length;
+    // V8 compares keys faster once it knows their type.
+    if (typeof key === 'symbol') {
+      if (key === elementKey) return this.#elementAt(indexed.index);
+      if (key === viewKey) return this;
+    } else if (key === 'length') return this.#dataFor(key).length;
     const item: unknown = Reflect.get(this.#dataFor(key), key);
     if (typeof item === 'function') return methods.get(item) ?? item;
     if (item === undefined && key === 'toJSON') this.owner.onToJsonRead(this);
@@ -427,13 +429,16 @@ define(visitors, (view, [visit, self], native) => {
   if (typeof visit !== 'function') return native.call(view.value, visit);
   const filters = native.name === 'filter';
   const selects = filters || native.name === 'find' || native.name === 'findLast';
-  const selected: unknown[] = [];
-  const result = native.call(view.data, (item: unknown, i: number) => {
+  const { data } = view;
+  const selected = new Array<unknown>(filters ? data.length : 0); // Growing would take longer.
+  let count = 0;
+  const result = native.call(data, (item: unknown, i: number) => {
     const value = view.reach(item, i);
     const outcome: unknown = visit.call(self, value, i, view.value);
-    if (selects && outcome) selected.push(value);
+    if (selects && outcome) selected[count++] = value;
     return filters ? false : outcome; // The native `filter` would collect the cells.
   });
   if (!selects) return result;
+  selected.length = count;
   return filters ? selected : selected[0];
 });

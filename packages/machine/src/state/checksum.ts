@@ -14,6 +14,9 @@ export function mix(hash: number, value: number): number {
   return product ^ (product >>> 15);
 }
 
+/** Adds an object that a new object holds, by its `View.id`. */
+export const mixPlaced = (hash: number, id: number): number => mix(~hash, id);
+
 export function mixPrimitive(hash: number, value: unknown): number {
   if (typeof value === 'number') {
     if (Object.is(value | 0, value)) return mix(mix(hash, 1), value);

@@ -5,50 +5,47 @@
  * creates a row's view only when something else happens to the row.
  */
 import { chargeSteps, stepCosts } from '../guards/early-steps.ts';
-import { viewKey } from '../values/contents.ts';
 import type { Cell, Fields } from './cell.ts';
+import { mixPlaced } from './checksum.ts';
 import { createTarget, ObjectView } from './object-view.ts';
 import type { View } from './view.ts';
 
-const runBits = 6;
-const rowsPerRun = 2 ** runBits;
 /** A row takes four items of its run: its cell, its proxy, its key, and its `id` or its view. */
 const rowItems = 4;
-/** `findNext` skips up to this many rows, which a filter may have left out. */
-const skippedRowsMax = 16;
+/** The low bits of a row's *address* are its position in its run, and the rest number the run. */
+const positionBits = 8;
+const runItems = 1 << positionBits;
+const positionMask = runItems - 1;
+/** `findNext` looks at this many items, because a filter may have left out some rows. */
+const searchedItemsMax = 16 * rowItems;
 
 const positionKey = Symbol('position');
 type Target = { readonly [positionKey]: number };
 
 /** A trap gets the target of its proxy, which tells where the row is in its run. */
-const targets = Array.from({ length: rowsPerRun }, (_, row) =>
-  Object.defineProperty(createTarget({}), positionKey, {
-    value: row * rowItems,
-    configurable: true,
-  }),
-);
-
-const positionOf = (row: number): number => (row & (rowsPerRun - 1)) * rowItems;
+const targets = Array.from({ length: runItems }, (_, value) =>
+  Object.defineProperty(createTarget({}), positionKey, { value, configurable: true }),
+) as Target[];
 
 class Run {
-  readonly parent: View;
-  readonly items = new Array<unknown>(rowsPerRun * rowItems);
   /** V8 searches for a trap at every access, and finds an own property sooner. */
   readonly get = traps.readRowField;
+  readonly items = new Array<unknown>(runItems);
+  readonly parent: View;
+  readonly #onViewNeeded: () => void;
 
-  constructor(parent: View) {
+  constructor(parent: View, onViewNeeded: () => void) {
     this.parent = parent;
+    this.#onViewNeeded = onViewNeeded;
   }
 
   viewAt(position: number): ObjectView {
     const { items, parent } = this;
     const id = items[position + 3] as number | ObjectView;
     if (typeof id !== 'number') return id;
-    const view = new ObjectView(
-      parent.owner,
-      items[position] as Cell,
-      items[position + 1] as object,
-    );
+    this.#onViewNeeded();
+    const cell = items[position] as Cell;
+    const view = new ObjectView(parent.owner, cell, items[position + 1] as object);
     view.parent = parent;
     view.key = items[position + 2];
     view.id = id;
@@ -60,8 +57,8 @@ class Run {
 const traps = {
   readRowField(this: Run, target: Target, key: string | symbol): unknown {
     const position = target[positionKey];
-    if (key !== viewKey && key !== 'toJSON') {
-      const item = ((this.items[position] as Cell).data as Fields)[key as string];
+    if (typeof key === 'string' && key !== 'toJSON') {
+      const item = ((this.items[position] as Cell).data as Fields)[key];
       // An object is a cell, and a symbol marks a deleted property.
       if (item === null || (typeof item !== 'object' && typeof item !== 'symbol')) {
         chargeSteps(stepCosts.stateRead);
@@ -83,68 +80,116 @@ for (const name of Object.getOwnPropertyNames(Reflect)) {
   Reflect.set(Run.prototype, name, forwardToRowView);
 }
 
-/** The rows of one call. The `viewIndex` of a row's cell is the complement of the row's number. */
+/** The rows of one call. The `viewIndex` of a row's cell is the complement of the row's address. */
 export class DeferredViews {
   readonly #runs: Run[] = [];
-  /** The number of the next row. A run that ends early leaves its other numbers unused. */
+  /** The address of the next row. A run that ends early leaves its other addresses unused. */
   #end = 0;
   /** Where `findNext` starts. */
   #next = 0;
+  readonly #onViewNeeded: () => void;
+
+  constructor(onViewNeeded: () => void) {
+    this.#onViewNeeded = onViewNeeded;
+  }
 
   /** Returns the proxy for a plain object, which `parent` holds at `key`. */
   add(parent: View, key: unknown, cell: Cell, id: number): object {
-    const runs = this.#runs;
-    let row = this.#end;
-    let run = row >> runBits < runs.length ? runs[row >> runBits] : undefined;
-    if (run?.parent !== parent) {
-      row = runs.length << runBits;
-      runs.push((run = new Run(parent)));
-    }
-    const value = new Proxy(targets[row & (rowsPerRun - 1)] as Target, run as ProxyHandler<Target>);
+    let address = this.#end;
+    if ((address & positionMask) === 0 || this.#runAt(address).parent !== parent)
+      address = (this.#runs.push(new Run(parent, this.#onViewNeeded)) - 1) << positionBits;
+    const run = this.#runAt(address);
     const { items } = run;
-    const position = positionOf(row);
+    const position = address & positionMask;
+    const proxy = new Proxy(targets[position] as Target, run as ProxyHandler<Target>);
     items[position] = cell;
-    items[position + 1] = value;
+    items[position + 1] = proxy;
     items[position + 2] = key;
     items[position + 3] = id;
-    cell.viewIndex = ~row;
-    this.#end = row + 1;
-    return value;
+    cell.viewIndex = ~address;
+    this.#end = address + rowItems;
+    return proxy;
   }
 
+  #runAt(address: number): Run {
+    return this.#runs[address >> positionBits] as Run;
+  }
+
+  /** `cell.viewIndex` must be negative. */
   #runOf(cell: Cell): Run | undefined {
-    const row = ~cell.viewIndex;
-    const run = row >= 0 && row < this.#end ? (this.#runs[row >> runBits] as Run) : undefined;
-    return run?.items[positionOf(row)] === cell ? run : undefined;
+    const address = ~cell.viewIndex;
+    if (address >= this.#end) return undefined;
+    const run = this.#runAt(address);
+    return run.items[address & positionMask] === cell ? run : undefined;
   }
 
   viewOf(cell: Cell): View | undefined {
-    return this.#runOf(cell)?.viewAt(positionOf(~cell.viewIndex));
+    return this.#runOf(cell)?.viewAt(~cell.viewIndex & positionMask);
   }
 
   proxyOf(cell: Cell): object | undefined {
-    return this.#runOf(cell)?.items[positionOf(~cell.viewIndex) + 1] as object | undefined;
+    return this.#runOf(cell)?.items[(~cell.viewIndex & positionMask) + 1] as object | undefined;
   }
 
   idOf(cell: Cell): number | undefined {
-    const id = this.#runOf(cell)?.items[positionOf(~cell.viewIndex) + 3];
-    return typeof id === 'number' ? id : (id as View | undefined)?.id;
+    const run = cell.viewIndex < 0 ? this.#runOf(cell) : undefined;
+    return run && idAt(run, ~cell.viewIndex & positionMask);
   }
 
   /** Returns the cell of `value` if that is the proxy of a row soon after the last one found. */
-  findNext(value: object): Cell | undefined {
-    const end = Math.min(this.#end, this.#next + skippedRowsMax);
-    for (let row = this.#next; row < end; row += 1) {
-      const { items } = this.#runs[row >> runBits] as Run;
-      if (items[positionOf(row) + 1] !== value) continue;
-      this.#next = row + 1;
-      return items[positionOf(row)] as Cell;
+  findNext(value: unknown): Cell | undefined {
+    const start = this.#next;
+    for (let at = start; at < this.#end && at < start + searchedItemsMax; at += rowItems) {
+      const { items } = this.#runAt(at);
+      if (items[(at & positionMask) + 1] !== value) continue;
+      this.#next = at + rowItems;
+      return items[at & positionMask] as Cell;
     }
     return undefined;
   }
 
+  /**
+   * Like `findNext` for the object `values[start]`, but also finds the values after it that are the
+   * next rows of the same run. Returns how many it has found.
+   */
+  findRows(values: readonly unknown[], start: number): number {
+    if (this.findNext(values[start]) === undefined) return 0;
+    const first = this.#next - rowItems;
+    const { items } = this.#runAt(first);
+    let count = 1;
+    for (let at = (first & positionMask) + rowItems; at < runItems; at += rowItems, count += 1) {
+      const proxy = items[at + 1];
+      if (proxy === undefined || start + count >= values.length) break;
+      if (proxy !== values[start + count]) break;
+    }
+    this.#next = first + count * rowItems;
+    return count;
+  }
+
+  /** The view that holds the rows that were found last. */
+  get foundParent(): View {
+    return this.#runAt(this.#next - rowItems).parent;
+  }
+
+  /** Replaces the rows that `findRows` has found with their cells, and adds them to `checksum`. */
+  placeRows(values: unknown[], start: number, count: number, checksum: number): number {
+    const first = this.#next - count * rowItems;
+    const run = this.#runAt(first);
+    let mixed = checksum;
+    for (let i = 0, at = first & positionMask; i < count; i += 1, at += rowItems) {
+      (values[start + i] = run.items[at] as Cell).markShared();
+      mixed = mixPlaced(mixed, idAt(run, at));
+    }
+    return mixed;
+  }
+
   /** Follows the discovery of a row by other means than `findNext`. */
   continueAfter(cell: Cell): void {
-    this.#next = ~cell.viewIndex + 1;
+    this.#next = ~cell.viewIndex + rowItems;
   }
+}
+
+function idAt({ items }: Run, position: number): number {
+  const id = items[position + 3] as number | View;
+  return typeof id === 'number' ? id : id.id;
 }

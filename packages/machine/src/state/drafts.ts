@@ -129,9 +129,11 @@ function writeContents(object: object, { items, tag }: Contents): void {
   else if (tag === tags.binary) bytesOf(object).set(items[0] as Uint8Array);
   else if (tag === tags.array) {
     (object as unknown[]).length = items.length;
-    for (let i = 0; i < items.length; i += 1)
-      if (items[i] === hole) Reflect.deleteProperty(object, i);
-      else (object as unknown[])[i] = items[i];
+    for (let i = 0; i < items.length; i += 1) {
+      const item = items[i];
+      if (typeof item === 'symbol' && item === hole) Reflect.deleteProperty(object, i);
+      else (object as unknown[])[i] = item;
+    }
   } else if (tag < tags.object) {
     const collection = object as Map<unknown, unknown> & Set<unknown>;
     collection.clear();

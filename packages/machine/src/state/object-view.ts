@@ -85,12 +85,14 @@ export class ObjectView extends ProxyView {
   }
 
   get(_: object, key: string | symbol): unknown {
-    if (key === viewKey) return this;
+    // V8 compares two values faster once it knows their type.
+    if (typeof key === 'symbol' && key === viewKey) return this;
     this.owner.onRead(this, key);
     const item = (this.cell.data as Fields)[key as string];
     if (item instanceof Cell) return this.owner.reach(this, key, item);
     if (item === undefined && key === 'toJSON') this.owner.onToJsonRead(this);
-    return item === deleted ? Reflect.get(this.getPrototypeOf() ?? none, key, this.value) : item;
+    if (typeof item !== 'symbol' || item !== deleted) return item;
+    return Reflect.get(this.getPrototypeOf() ?? none, key, this.value);
   }
 
   hasOwn(key: string): boolean {

@@ -153,8 +153,7 @@ export class Table {
 
   #move(from: number, to: number): void {
     const { items, width } = this;
-    const indexKey = this.#index && indexKeyOf(items[from]);
-    this.#index?.find((map) => map.has(indexKey))?.set(indexKey, to);
+    if (this.#index !== undefined) this.#addToIndex(indexKeyOf(items[from]), to);
     for (let i = 0; i < width; i += 1) {
       items[to + i] = items[from + i];
       items[from + i] = deleted;

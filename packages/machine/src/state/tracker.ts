@@ -19,7 +19,7 @@ import { addProperty, createStateArray, createStateObject } from '../values/valu
 import { ArrayView, forgetIndexedArrays } from './array-view.ts';
 import { CallMeter, costBytes, costOfItems, costOfView } from './call-meter.ts';
 import { Cell, createTable } from './cell.ts';
-import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
+import { mix, mixLeaf, mixPlaced, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { DeferredViews } from './deferred-views.ts';
 import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
@@ -76,6 +76,8 @@ export class Tracker implements Transactions, ViewOwner {
   #nextViewIndex = 0;
   /** How many views at the end of `#views` have the same parent. */
   #siblingCount = 0;
+  /** That parent, if the call is taken to be in a loop over it. */
+  #loopParent: View | undefined;
   #deferred: DeferredViews | undefined;
   #drafts: Drafts | undefined;
   #loggerReads: LoggerReads | undefined;
@@ -198,7 +200,7 @@ export class Tracker implements Transactions, ViewOwner {
     this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
     this.#scan = undefined;
-    this.#deferred = undefined;
+    this.#deferred = this.#loopParent = undefined;
     forgetIndexedArrays();
     this.#drafts = this.#loggerReads = this.#listedView = this.#lastCollection = undefined;
   }
@@ -220,6 +222,8 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   reach(parent: View | undefined, key: unknown, cell: Cell): object {
+    if (parent !== undefined && parent === this.#loopParent && this.#mayDefer(cell))
+      return this.#reachInLoop(parent, key, cell);
     const scan = this.#scan;
     if (scan === undefined || parent === undefined) return this.#reachView(parent, key, cell);
     const mayBeRow = this.#viewOf(cell) === undefined && this.#isCurrent(parent);
@@ -232,19 +236,35 @@ export class Tracker implements Transactions, ViewOwner {
       throw keptViewError();
     if (this.#loggerReads !== undefined && parent !== undefined && isInCall && !this.#isPeeking)
       return this.#reachAfterScan(this.#loggerReads, parent, key, cell);
-    const known = cell.viewIndex < 0 ? this.#deferred?.proxyOf(cell) : this.#viewOf(cell)?.value;
+    const known = this.#valueOf(cell);
     if (known !== undefined) return known;
     if (isInCall) this.#meter.add(costOfView(cell.tag));
-    if (parent === undefined || cell.tag < tags.object || !this.#isLoopingOver(parent))
-      return this.#reachFirst(parent, key, cell).value;
-    countObject();
-    return (this.#deferred ??= new DeferredViews()).add(parent, key, cell, idAt(parent, key));
+    return this.#reachFirst(parent, key, cell).value;
   }
 
-  #isLoopingOver(parent: View): boolean {
-    const views = this.#views;
-    if (this.#siblingCount < siblingsBeforeDeferring || this.#isPeeking) return false;
-    return this.#mode === 'write' && (views[views.length - 1] as View).parent === parent;
+  #reachInLoop(parent: View, key: unknown, cell: Cell): object {
+    const known = this.#valueOf(cell);
+    if (known !== undefined) return known;
+    this.#meter.add(costBytes.object);
+    countObject();
+    this.#deferred ??= new DeferredViews(this.#onViewNeeded);
+    return this.#deferred.add(parent, key, cell, idAt(parent, key));
+  }
+
+  /** Deferring would only slow down a loop that needs the view of each row, as to change it. */
+  readonly #onViewNeeded = (): void => {
+    this.#siblingCount = 0;
+    this.#loopParent = undefined;
+  };
+
+  #mayDefer(cell: Cell): boolean {
+    const isHandlerReading = !this.#isPeeking && this.#loggerReads === undefined;
+    return this.#mode === 'write' && isHandlerReading && cell.tag >= tags.object;
+  }
+
+  /** Returns what the call has got for `cell`, without creating a deferred view. */
+  #valueOf(cell: Cell): object | undefined {
+    return cell.viewIndex < 0 ? this.#deferred?.proxyOf(cell) : this.#viewOf(cell)?.value;
   }
 
   #reachFirst(parent: View | undefined, key: unknown, cell: Cell): View {
@@ -315,6 +335,8 @@ export class Tracker implements Transactions, ViewOwner {
     const views = this.#views;
     const isSibling = views.length > 0 && (views[views.length - 1] as View).parent === parent;
     this.#siblingCount = isSibling ? this.#siblingCount + 1 : 1;
+    const isLoop = this.#siblingCount >= siblingsBeforeDeferring && !this.#isPeeking;
+    this.#loopParent = isLoop ? parent : undefined;
     view.parent = parent;
     view.key = key;
     view.cell.viewIndex = views.length;
@@ -452,7 +474,10 @@ export class Tracker implements Transactions, ViewOwner {
       this.#meter.add(costOfItems(contents));
       for (let i = 0; i < items.length; i += 1) {
         const item = items[i];
-        if (!isObject(item) || this.#findCell(item) !== undefined) continue;
+        if (!isObject(item)) continue;
+        const rowCount = this.#deferred?.findRows(items, i) ?? 0;
+        if (rowCount > 0) i += rowCount - 1;
+        if (rowCount > 0 || this.#findView(item) !== undefined) continue;
         const type = typeOf(item);
         // The handler may yet replace an object that cannot be stored.
         if (typeof type !== 'string') this.#createNew(draft, keyAt(tag, items, i), item, type);
@@ -501,18 +526,20 @@ export class Tracker implements Transactions, ViewOwner {
     let checksum = this.#checksum;
     for (let i = 0; i < items.length; i += 1) {
       const item = items[i];
-      const row = isObject(item) ? deferred?.findNext(item) : undefined;
-      if (row !== undefined) {
-        items[i] = row.isShared ? row : this.#place(this.#viewOf(row) as View);
-        checksum = mix(~checksum, this.idOf(row));
+      const rowCount = deferred !== undefined && isObject(item) ? deferred.findRows(items, i) : 0;
+      if (deferred !== undefined && rowCount > 0) {
+        this.#rows.forget(deferred.foundParent);
+        checksum = deferred.placeRows(items, i, rowCount, checksum);
+        i += rowCount - 1;
       } else if (isObject(item)) {
         const view = this.#findView(item) ?? this.#createNew(draft, keyAt(tag, items, i), item);
         const cell = (items[i] = this.#place(view));
         this.listener?.onPlaced(view, draft, keyAt(tag, items, i));
         if (cell.data === undefined && (view as Draft).placeCount === 1) queue.push(view as Draft);
-        checksum = mix(~checksum, view.id);
+        checksum = mixPlaced(checksum, view.id);
       } else {
-        if (item !== hole) checkPrimitive(draft, keyAt(tag, items, i), item);
+        if (typeof item !== 'number' && item !== hole)
+          checkPrimitive(draft, keyAt(tag, items, i), item);
         checksum = mixPrimitive(checksum, item);
       }
     }
@@ -545,10 +572,9 @@ function createData(view: View, { items, name, tag }: Contents): unknown {
   if (tag === tags.array) {
     if (isObject(items[0]) && !items.includes(hole)) return items;
     const array = createStateArray(items.length);
-    for (let i = 0; i < items.length; i += 1) {
-      if (items[i] === hole) array.length = Math.max(array.length, i + 1);
-      else array[i] = items[i];
-    }
+    if (array.length < items.length) array.length = items.length;
+    // No item but `hole` is a symbol.
+    for (let i = 0; i < items.length; i += 1) if (typeof items[i] !== 'symbol') array[i] = items[i];
     return array;
   }
   if (tag < tags.object) {
