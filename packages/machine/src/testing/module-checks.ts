@@ -12,7 +12,7 @@ import { throwIfLimit } from '../guards/runtime-limits.ts';
 import { isRestoredAfterCall } from '../state/drafts.ts';
 import { Introspection } from './introspection.ts';
 import { type ModuleData, ModuleDataFinder } from './module-data.ts';
-import { areSame, prepareUndo } from './object-items.ts';
+import { areSame } from './object-items.ts';
 
 type Handler = (...args: never[]) => unknown;
 
@@ -86,14 +86,16 @@ function check(data: ModuleData, name: string, run: Handler, self: object): Hand
 function observe({ hidden, objects, patterns }: ModuleData): () => string | undefined {
   for (const [pattern, lastIndex] of patterns)
     if (pattern.lastIndex !== lastIndex) pattern.lastIndex = lastIndex;
-  const undos = Array.from(objects, ([object, name]) => ({
-    object,
-    name,
-    undo: prepareUndo(object),
-  }));
+  // The test itself may have changed the data since the last call.
+  for (const { noted } of objects.values()) if (noted.hasChanged()) noted.update();
   const values = hidden.map(({ read }) => read());
   return () => {
-    const changed = undos.filter(({ object, undo }) => !isRestoredAfterCall(object) && undo());
-    return (changed[0] ?? hidden.find(({ read }, i) => !areSame(read(), values[i] ?? [])))?.name;
+    let changedName: string | undefined;
+    for (const { name, noted } of objects.values()) {
+      if (!noted.hasChanged() || isRestoredAfterCall(noted.object)) continue;
+      noted.restore();
+      changedName ??= name;
+    }
+    return changedName ?? hidden.find(({ read }, i) => !areSame(read(), values[i] ?? []))?.name;
   };
 }

@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { types } from 'node:util';
 import { isCache } from '../guards/cache.ts';
 import type { Introspection } from './introspection.ts';
-import { itemsOf } from './object-items.ts';
+import { itemsOf, NotedObject } from './object-items.ts';
 
 /** Each call compares at most this many items, which keeps a test with large tables fast. */
 const itemsMax = 5_000;
@@ -19,7 +19,7 @@ const generatedName = /^(_[a-z]\d*|_ref\d*|_\w*\$[\w$]*|_?templateObject_?\d*)$/
 
 export interface ModuleData {
   /** The objects to compare, each with the variable that reaches it. */
-  readonly objects: Map<object, string>;
+  readonly objects: Map<object, { readonly name: string; readonly noted: NotedObject }>;
   /** Variables and private fields, which can be read but not put back. */
   readonly hidden: { readonly name: string; readonly read: () => unknown[] }[];
   /** Each global or sticky regular expression, with its first `lastIndex`. */
@@ -77,7 +77,7 @@ export class ModuleDataFinder {
     // A package may keep its own data in a plain object that has its methods.
     if (this.#itemCount + items.length > itemsMax || this.#hasForeignFunction(items)) return;
     this.#itemCount += items.length + 1;
-    this.#data.objects.set(object, name);
+    this.#data.objects.set(object, { name, noted: new NotedObject(object) });
     for (const item of items) this.#add(item, name);
   }
 

@@ -7,7 +7,11 @@ const isBinary = (object: object): boolean =>
 
 /** Returns the entries of a collection, the time of a date, or the bytes of a binary value. */
 function entriesOf(object: object): unknown[] {
-  if (types.isMap(object)) return [...Map.prototype.entries.call(object)].flat();
+  if (types.isMap(object)) {
+    const entries: unknown[] = [];
+    Map.prototype.forEach.call(object, (value, key) => entries.push(key, value));
+    return entries;
+  }
   if (types.isSet(object)) return [...Set.prototype.values.call(object)];
   if (types.isDate(object)) return [object.getTime()];
   return isBinary(object) ? Array.from(bytesOf(object)) : [];
@@ -29,18 +33,50 @@ export function itemsOf(object: object): unknown[] {
 export const areSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((item, i) => Object.is(item, b[i]));
 
-/** Returns a function that undoes any change of `object` since now, and says if there was one. */
-export function prepareUndo(object: object): () => boolean {
-  const [entries, properties] = [entriesOf(object), propertiesOf(object)];
-  const items = [...entries];
-  for (const [key, { value }] of properties) items.push(key, value);
-  return () => {
-    if (areSame(items, itemsOf(object))) return false;
+/** The contents of an object at some time. Comparing them is much faster than noting them. */
+export class NotedObject {
+  readonly object: object;
+  readonly #isBinary: boolean;
+  readonly #hasEntries: boolean;
+  #entries: readonly unknown[];
+  #properties: ReturnType<typeof propertiesOf>;
+
+  constructor(object: object) {
+    this.object = object;
+    this.#isBinary = isBinary(object);
+    this.#hasEntries =
+      this.#isBinary || types.isMap(object) || types.isSet(object) || types.isDate(object);
+    this.#entries = entriesOf(object);
+    this.#properties = propertiesOf(object);
+  }
+
+  hasChanged(): boolean {
+    const { object } = this;
+    if (this.#hasEntries && !areSame(this.#entries, entriesOf(object))) return true;
+    if (this.#isBinary) return false;
+    const keys = Reflect.ownKeys(object);
+    if (keys.length !== this.#properties.length) return true;
+    return this.#properties.some(
+      (property, i) =>
+        property[0] !== keys[i] ||
+        !Object.is(property[1].value, Reflect.getOwnPropertyDescriptor(object, property[0])?.value),
+    );
+  }
+
+  /** Notes the current contents. */
+  update(): void {
+    this.#entries = entriesOf(this.object);
+    this.#properties = propertiesOf(this.object);
+  }
+
+  /** Puts the noted contents back. */
+  restore(): void {
+    const { object } = this;
     for (const [key] of propertiesOf(object)) Reflect.deleteProperty(object, key);
-    for (const [key, descriptor] of properties) Reflect.defineProperty(object, key, descriptor);
-    writeEntries(object, entries);
-    return true;
-  };
+    for (const [key, descriptor] of this.#properties)
+      Reflect.defineProperty(object, key, descriptor);
+    writeEntries(object, this.#entries);
+  }
 }
 
 function writeEntries(object: object, entries: readonly unknown[]): void {

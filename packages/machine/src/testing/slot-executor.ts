@@ -151,25 +151,34 @@ export class SlotExecutor {
     const { command, endedSession, isFirst, isOnlySwitch, previousTimeMs, session } = content;
     const { machine, memoryBytesMax, timeMs } = this;
     const slot = (this.slot += 1);
-    const position = { slot, version: machine.version, history: `test/${slot}` };
-    const context = { ...position, timeMs, memoryBytesMax, live: true, requestSnapshot() {} };
     const bytes = command ?? emptyBytes;
-    const commands = { bytes, start: () => 0, end: () => bytes.length, session: () => session };
+    // The context and the commands are one literal, because spreading them would be slow.
+    const context = {
+      slot,
+      version: machine.version,
+      history: `test/${slot}`,
+      timeMs,
+      memoryBytesMax,
+      live: true,
+      requestSnapshot() {},
+      count: command === undefined ? 0 : 1,
+      bytes,
+      start: () => 0,
+      end: () => bytes.length,
+      session: () => session,
+    };
     let result: SlotResult = { bytes: emptyBytes };
     if (previousTimeMs !== undefined) machine.timeReset(previousTimeMs, context);
     const failure = isFirst && machine.releases.switchTo(machine.releases.own, context);
     if (failure) throw new RslError('RSL_UPGRADE_FAILED', failure);
     if (!isOnlySwitch)
-      machine.execute(
-        { ...context, ...commands, count: command === undefined ? 0 : 1 },
-        {
-          isWanted: () => true,
-          push: (pushed, error) => {
-            result = { bytes: new Uint8Array(pushed), error };
-          },
-          recordError() {},
+      machine.execute(context, {
+        isWanted: () => true,
+        push: (pushed, error) => {
+          result = { bytes: new Uint8Array(pushed), error };
         },
-      );
+        recordError() {},
+      });
     if (endedSession !== undefined) machine.sessionEnded(endedSession, context);
     machine.endSlot(context);
     return result;
