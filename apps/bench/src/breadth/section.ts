@@ -65,8 +65,7 @@ export class Section {
     const title = `${this.#settings.name}: ${name}`;
     const budgetUs = isSmall ? 0 : roundUs;
     try {
-      if (!isSmall) await waitUntilIdle();
-      const own = await this.#profile(title, () => operation.rsl(budgetUs));
+      const own = await this.#takeSample(title, operation.rsl, budgetUs);
       const plain = await operation.floor(budgetUs);
       checkResult(own.result, operation.expected ?? plain.result);
       const [rsl, floor, ratio] = [
@@ -87,14 +86,23 @@ export class Section {
     console.log(formatOutcome(outcome));
   }
 
-  async #profile(title: string, measure: () => Promise<Sample>): Promise<Sample> {
-    const { profile } = this.#settings;
-    if (profile === undefined) return measure();
-    await probeFunctions.beginProfile();
+  async #takeSample(title: string, meter: Meter, budgetUs: number): Promise<Sample> {
+    const { isSmall, profile } = this.#settings;
+    const endProfile = (directory: string): Promise<void> =>
+      probeFunctions.endProfile(directory, title.replace(/\W+/g, '-'));
+    const begin = async (): Promise<void> => {
+      if (!isSmall) await waitUntilIdle();
+      if (profile !== undefined) await probeFunctions.beginProfile();
+    };
+    const beginAgain = async (): Promise<void> => {
+      if (profile !== undefined) await endProfile(profile);
+      await begin();
+    };
+    await begin();
     try {
-      return await measure();
+      return await meter(budgetUs, beginAgain);
     } finally {
-      await probeFunctions.endProfile(profile, title.replace(/\W+/g, '-'));
+      if (profile !== undefined) await endProfile(profile);
     }
   }
 }

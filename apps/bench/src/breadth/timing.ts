@@ -8,8 +8,11 @@ export interface Sample {
   readonly result: unknown;
 }
 
-/** Takes a sample. `budgetUs` is the least CPU time of each round of calls. */
-export type Meter = (budgetUs: number) => Promise<Sample>;
+/**
+ * Takes a sample. `budgetUs` is the least CPU time of each round of calls. A meter with a long
+ * set-up calls `onPrepared` after it.
+ */
+export type Meter = (budgetUs: number, onPrepared?: () => Promise<void>) => Promise<Sample>;
 
 interface RepeatOptions<T> {
   /** How many operations one call performs. */
@@ -101,8 +104,11 @@ export const multiplied =
 /** Runs `setUp`, which is not timed, and then the meter that it returns. */
 export const prepared =
   (setUp: () => Promise<Meter>): Meter =>
-  async (budgetUs) =>
-    (await setUp())(budgetUs);
+  async (budgetUs, onPrepared) => {
+    const meter = await setUp();
+    await onPrepared?.();
+    return meter(budgetUs);
+  };
 
 /** The least that sending a value to another process costs. */
 export const throughJson = <T>(value: T): T =>
