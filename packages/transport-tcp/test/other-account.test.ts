@@ -99,6 +99,19 @@ describe('on Linux', () => {
     expect(open.mock.calls.length).toBeLessThanOrEqual(6);
   });
 
+  test.each(['127.0.0.1', ...(hasIpv6 ? ['::1'] : [])])(
+    'reads only the table that lists a caller on %s',
+    async (host) => {
+      const connect = await listen(host);
+      const open = vi.spyOn(fs, 'open');
+      onTestFinished(() => open.mockRestore());
+      for (let i = 0; i < 5; i++)
+        expect(await isFromOtherAccount((await connect()).accepted)).toBe(false);
+      // A row that the kernel has skipped causes further reads, but rarely.
+      expect(open.mock.calls.length).toBeLessThan(10);
+    },
+  );
+
   test.each([
     ['EACCES', false],
     ['EMFILE', 'rejected'],

@@ -59,29 +59,39 @@ function ipv6Bytes(ip: string): Buffer {
   return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
 }
 
-/** The next pass over the tables, which still takes keys. */
-let next: { readonly keys: Set<string>; readonly reading: Promise<TableReading> } | undefined;
+/** The keys of one lookup, of which the caller prefers the first. */
+type Lookup = readonly string[];
+
+/** The next pass over the tables, which still takes lookups. */
+let next: { readonly lookups: Lookup[]; readonly reading: Promise<TableReading> } | undefined;
 let previous: Promise<unknown> = Promise.resolve();
 
-/** Looks up `keys` in a pass that begins after this call. Rejects if resources are short. */
-export function lookUpSockets(keys: readonly string[]): Promise<TableReading> {
+/**
+ * Looks up `keys` in a pass that begins after this call. If the first key has an open socket, the
+ * rows of the others may be missing. Rejects if resources are short.
+ */
+export function lookUpSockets(keys: Lookup): Promise<TableReading> {
   if (next === undefined) {
-    const wanted = new Set<string>();
+    const lookups: Lookup[] = [];
     const reading = previous.then(() => {
       next = undefined;
-      return readTables(wanted);
+      return readTables(lookups);
     });
-    next = { keys: wanted, reading };
+    next = { lookups, reading };
     previous = reading.catch(() => {});
   }
-  for (const key of keys) next.keys.add(key);
+  next.lookups.push(keys);
   return next.reading;
 }
 
 /** Captures the two addresses, the user ID and the inode. Skips the state SYN_SENT (02). */
 const rowPattern = /^ *\d+: (\S+ \S+) (?!02)\w\w \S+ \S+ \S+ +(\d+) +-?\d+ (\d+)/gm;
 
-async function readTables(keys: ReadonlySet<string>): Promise<TableReading> {
+const isIPv6Key = (key: string): boolean => key.indexOf(':') === 32;
+
+async function readTables(lookups: readonly Lookup[]): Promise<TableReading> {
+  const keys = new Set(lookups.flat());
+  const firstKeys = lookups.map(([key = '']) => key);
   const rows = new Map<string, SocketRow>();
   let isAvailable = false;
   const onLines = (lines: string): void => {
@@ -91,7 +101,13 @@ async function readTables(keys: ReadonlySet<string>): Promise<TableReading> {
         rows.set(key, { uid: Number(uid), isOpen: inode !== '0' });
     }
   };
-  await Promise.all(['/proc/net/tcp', '/proc/net/tcp6'].map((file) => readLines(file, onLines)));
+  const files = ['/proc/net/tcp', '/proc/net/tcp6'];
+  if (firstKeys.every(isIPv6Key)) files.reverse();
+  // Even an empty table takes milliseconds, so read the second one only if it can matter.
+  for (const file of files) {
+    await readLines(file, onLines);
+    if (firstKeys.every((key) => rows.get(key)?.isOpen)) break;
+  }
   return { rows, isAvailable };
 }
 
