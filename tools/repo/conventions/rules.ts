@@ -267,7 +267,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     codec: [...machineBase, 'releases', 'work'],
     multicalls: [...machineBase, 'codec', 'releases'],
     execution: [...machineBase, 'codec', 'effects', 'multicalls', 'releases', 'storage', 'work'],
-    history: [...machineBase, 'define-machine.ts', 'execution'],
+    history: [...machineBase, 'define-machine.ts', 'execution', 'storage'],
     undo: [...machineBase, 'codec', 'execution', 'work'],
     testing: [
       ...machineBase,

@@ -27,7 +27,7 @@ import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';
 import { callsByName } from '../definition/calls.ts';
-import { withPatchedGlobals } from '../patches/global-patches.ts';
+import { runningCodeKind, withPatchedGlobals } from '../patches/global-patches.ts';
 import { withLimitsOf } from '../guards/runtime-limits.ts';
 import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
@@ -37,6 +37,7 @@ import { ReadSets } from '../state/read-sets.ts';
 import { Tracker } from '../state/tracker.ts';
 import { StoreTransactions, type Transactions } from '../state/transactions.ts';
 import { copyOf } from '../state/view.ts';
+import { copyItem } from '../storage/cell-copies.ts';
 import { StateStorage } from '../storage/state-storage.ts';
 import { checkStore, type Store } from '../definition/store.ts';
 import {
@@ -159,7 +160,10 @@ export class RunningMachine implements StateMachine {
   }
 
   get state(): unknown {
-    return this.#store ?? this.#state.read(copyOf, /* memoryBytesMax */ Infinity);
+    if (this.#tracker === undefined) return this.#store;
+    if (runningCodeKind() === undefined) return copyItem(this.#tracker.root);
+    // In the middle of a command, only the views have the objects that it has stored.
+    return this.#tracker.read(copyOf, /* memoryBytesMax */ Infinity);
   }
 
   /** Undefined for a state on disk. */

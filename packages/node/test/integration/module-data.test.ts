@@ -1,6 +1,7 @@
 /** Tests that a call cannot change the data of its module, unless that data is a cache. */
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { cache, testMachine, withReleases } from '@rsl/node';
@@ -155,6 +156,19 @@ test('testMachine fails such a call too, unless the change is hidden from it', a
     await expect.soft(commands.run(i), text).rejects.toThrow('cache(...)');
   await expect(Reflect.get(queries, 'change')(0)).rejects.toThrow('data in counters');
   expect(await queries.read()).toEqual([]);
+});
+
+test('testMachine keeps what the test itself has changed between two calls', async () => {
+  const source = "export const rates = new Map([['a', 1]]), limits = { max: 1 };";
+  const calls = ["return [rates.get('a'), limits.max]", "rates.set('a', 3); limits.max = 3"];
+  const { file, machine } = await deploy(source, calls);
+  const { limits, rates } = await createRequire(file)('../import.cjs')(pathToFileURL(file).href);
+  const { commands } = await testMachine(machine);
+  expect(await commands.run(0)).toEqual([1, 1]);
+  rates.set('a', 2);
+  limits.max = 2;
+  await expect(commands.run(1)).rejects.toThrow('cache(...)');
+  expect(await commands.run(0)).toEqual([2, 2]);
 });
 
 test.each(runners)('a stored constant changes only in the state: %s', async (_, run) => {
