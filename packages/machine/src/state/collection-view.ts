@@ -153,6 +153,7 @@ class TableIterator extends ViewIterator {
   /** Undefined once the iterator has ended. */
   #table: Table | undefined;
   readonly #deletionCount: number;
+  readonly #mayGetRows: boolean;
   #position = 0;
   #count = 0;
 
@@ -162,14 +163,25 @@ class TableIterator extends ViewIterator {
     this.#view = view;
     this.#part = part;
     this.#table = view.table;
+    this.#mayGetRows = part === 'values' && view.cell.tag === tags.map && view.owner.isInQuery;
     this.#deletionCount = view.deletionCount;
   }
 
   /** Is small, so that V8 inlines it into a loop, and then allocates no result. */
   next(): IteratorResult<unknown> {
-    const value = this.#advance();
+    const value = (this.#mayGetRows && this.#takeCachedRow()) || this.#advance();
     const done = this.#table === undefined;
     return iteratorResultOf(value, done);
+  }
+
+  /** Is a shortcut for the common step of a scan, during which the table cannot change. */
+  #takeCachedRow(): object | undefined {
+    const items = this.#table?.items;
+    const at = this.#position + 1;
+    const item = items !== undefined && at < items.length ? items[at] : undefined;
+    const row = item instanceof Cell ? this.#view.owner.cachedRowOf(item) : undefined;
+    if (row !== undefined) this.#position = at + 1;
+    return row;
   }
 
   #advance(): unknown {

@@ -57,7 +57,15 @@ export class Scan {
   /** `cell` must have no view. Returns undefined if it must get one. */
   rowOf(cell: Cell, cache: RowCache): object | undefined {
     if (!this.hasStarted && !this.#tryStart()) return undefined;
-    const row = cache.get(cell) ?? this.#copy(cell, cache);
+    return this.#valueOf(cache.get(cell) ?? this.#copy(cell, cache));
+  }
+
+  /** Like `rowOf`, but neither starts the scan nor makes a row. */
+  cachedRowOf(cell: Cell, cache: RowCache): object | undefined {
+    return this.hasStarted ? this.#valueOf(cache.get(cell)) : undefined;
+  }
+
+  #valueOf(row: object | undefined): object | undefined {
     return row instanceof DatedRow ? row.valueFor(this.#number) : row;
   }
 

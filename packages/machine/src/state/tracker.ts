@@ -230,6 +230,10 @@ export class Tracker implements Transactions, ViewOwner {
     return (mayBeRow && scan.rowOf(cell, this.#rows)) || this.#reachView(parent, key, cell);
   }
 
+  cachedRowOf(cell: Cell): object | undefined {
+    return this.#viewOf(cell) === undefined ? this.#scan?.cachedRowOf(cell, this.#rows) : undefined;
+  }
+
   #reachView(parent: View | undefined, key: unknown, cell: Cell): object {
     const isInCall = this.#mode !== 'idle';
     if (parent !== undefined && !this.#isCurrent(parent) && isInCall && !this.#isPeeking)

@@ -35,6 +35,8 @@ export interface ViewOwner {
   readonly writeCount: number;
   /** Returns what a handler gets for `cell`, which the cell of `parent` holds at `key`. */
   reach(parent: View, key: unknown, cell: Cell): object;
+  /** Returns what `reach` would, if that is a frozen copy that exists already; see scan.ts. */
+  cachedRowOf(cell: Cell): object | undefined;
   /** Returns the primitive or the cell that stands for `value`, or `value` if there is none. */
   lookUp(value: unknown): unknown;
   /** Like `lookUp`, for a value that is about to be stored at `key`. Throws if it cannot be. */
