@@ -16,6 +16,7 @@ export { pushException, pushDecodeError } from './execution/command-errors.ts';
 export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
 export { checkSavedState } from './storage/check-saved-state.ts';
+export { batchesOf, DecodedRows, inBatches, RowBatch, type RowCell } from './storage/row-batch.ts';
 export { readSavedItems, type StateVisitor, walkSavedState } from './storage/saved-state.ts';
 export { mixLeaf, mixPrimitive } from './state/checksum.ts';
 export type { ContainerKind } from './values/value-walker.ts';

@@ -4,6 +4,7 @@
  */
 import { statSync } from 'node:fs';
 import { realTimers } from '@rsl/core/protocol';
+import { RowBatch } from '@rsl/machine/internal';
 import Database from 'better-sqlite3';
 import { walBytesOf } from './checkpointer.ts';
 import { codeOf, isFileFault } from './errors.ts';
@@ -95,7 +96,7 @@ function* scan(file: string): Generator<unknown> {
         throw damageError(`page ${pageno} is malformed`);
       yield;
     }
-    yield* saveItems(view);
+    yield* saveItems(view, { batch: new RowBatch() });
   } catch (error) {
     // This is how `dbstat` reports a page number above the largest possible one.
     throw codeOf(error) === 'SQLITE_FULL' ? damageError('a page number is out of range') : error;

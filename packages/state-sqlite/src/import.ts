@@ -12,7 +12,7 @@ import {
   readSchema,
   type SchemaEntry,
 } from './schema.ts';
-import { type Item, saveItems } from './snapshot.ts';
+import { saveItems } from './snapshot.ts';
 import { tokenize } from './sql-tokens.ts';
 import { checkStatement } from './statement-rules.ts';
 import { counterExcess, largestRowId } from './statement-runner.ts';
@@ -21,7 +21,7 @@ import { counterExcess, largestRowId } from './statement-runner.ts';
 const firstEntryId = 4;
 
 /** Reads `file` in one transaction, and does not change it. */
-export async function* importItems(file: string): AsyncGenerator<Item> {
+export async function* importItems(file: string): AsyncGenerator<unknown> {
   const db = openUnchanged(file);
   try {
     db.exec('PRAGMA query_only = ON; PRAGMA cell_size_check = ON; BEGIN');
@@ -30,7 +30,7 @@ export async function* importItems(file: string): AsyncGenerator<Item> {
       .filter(({ name }) => !name.startsWith('sqlite_stat'))
       .map((entry, i) => ({ ...entry, id: firstEntryId + i }));
     checkDatabase(db, schema);
-    yield* saveItems(db, schema);
+    yield* saveItems(db, { schema });
   } finally {
     db.close();
   }

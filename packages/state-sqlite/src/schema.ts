@@ -19,13 +19,18 @@ export interface TableLayout {
   readonly rowId: string | undefined;
   /** The quoted names of the row ID, and of the columns that are not generated. */
   readonly stored: readonly string[];
+  /** The stored columns whose declared type is not one of numbers. */
+  readonly nonNumeric: readonly string[];
   readonly primaryKey: readonly string[];
   /** The generated columns that are computed when they are read. */
   readonly computed: readonly string[];
   readonly notNull: readonly string[];
 }
 
-/** A save selects two values for each column and the row ID, and SQLite allows 2,000. */
+/**
+ * For each column and the row ID, a save selects two values, of which SQLite allows 2,000. It also
+ * passes one value to a function, which can have 1,000 arguments.
+ */
 const columnsMax = 999;
 /** The pragmas that hold data of the application. */
 export const headerFields = ['user_version', 'application_id'];
@@ -51,7 +56,7 @@ export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
 
 /** Throws if the rows of the table could not be saved. */
 export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): TableLayout {
-  type Column = { name: string; pk: number; notnull: number; hidden: number };
+  type Column = { name: string; type: string; pk: number; notnull: number; hidden: number };
   const columns = db.prepare<[string], Column>('SELECT * FROM pragma_table_xinfo(?)').all(name);
   if (columns.length > columnsMax) {
     const advice = `split it into tables of at most ${columnsMax} columns`;
@@ -68,6 +73,7 @@ export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): 
   return {
     rowId,
     stored: [...(rowId === undefined ? [] : [rowId]), ...namesOf(({ hidden }) => hidden === 0)],
+    nonNumeric: namesOf(({ hidden, type }) => hidden === 0 && !/INT|REAL|FLOA|DOUB/i.test(type)),
     primaryKey: namesOf(({ pk }) => pk > 0),
     computed: namesOf(({ hidden }) => hidden === 2),
     notNull: namesOf(({ notnull }) => notnull === 1),

@@ -13,6 +13,7 @@ import {
 import { checkPath } from '@rsl/core/protocol';
 import { incompleteResetHistory } from '@rsl/core/internal';
 import type { Store, WorkStore } from '@rsl/machine';
+import { batchesOf, inBatches, RowBatch } from '@rsl/machine/internal';
 import Database from 'better-sqlite3';
 import { Checkpointer } from './checkpointer.ts';
 import { DamageScanner } from './damage-scanner.ts';
@@ -21,7 +22,7 @@ import { replaceFunctions } from './functions.ts';
 import { importItems } from './import.ts';
 import { checkFile, tryClaim, writeOwner } from './ownership.ts';
 import { checkForeignKeys } from './schema.ts';
-import { type Item, ItemLoader, openView, saveItems } from './snapshot.ts';
+import { type Item, ItemLoader, openView, saveItems, type SaveOptions } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
 import { bindParameters, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
 import { type Execute, StatementRunner } from './statement-runner.ts';
@@ -378,8 +379,14 @@ export class SqliteStore implements Store {
    * Yields the committed schema and rows. If it finds the file damaged, the node stops. Throws
    * RSL_STORAGE_FULL if the writes during the save take more space than remains free on the disk.
    */
-  *save(): Generator<unknown> {
-    const items = this.#readItems();
+  save(): Generator<unknown> {
+    return Object.assign(this.#save({}), {
+      [inBatches]: () => this.#save({ batch: new RowBatch() }),
+    });
+  }
+
+  *#save(options: SaveOptions): Generator<unknown> {
+    const items = this.#readItems(options);
     this.#saves.add(items);
     try {
       yield* items;
@@ -392,13 +399,13 @@ export class SqliteStore implements Store {
     throw new RslError('RSL_STORAGE_FULL', `${problem}; ${advice}`);
   }
 
-  *#readItems(): Generator<unknown> {
+  *#readItems(options: SaveOptions): Generator<unknown> {
     const { checkpointer } = this.#connected();
     checkpointer.onSaveStart();
     let view: Database.Database | undefined;
     try {
       view = openView(this.#file);
-      yield* saveItems(view);
+      yield* saveItems(view, options);
     } catch (error) {
       throw isFileFault(error) ? this.#failInBackground(error) : error;
     } finally {
@@ -417,7 +424,7 @@ export class SqliteStore implements Store {
     // The rows have passed their checks before, and a row may precede the one that it refers to.
     db.unsafeMode().exec('PRAGMA foreign_keys = OFF; PRAGMA ignore_check_constraints = ON; BEGIN');
     const loader = new ItemLoader(db);
-    for await (const item of items) loader.add(item as Item);
+    for await (const item of batchesOf(items)) loader.add(item as Item);
     loader.writeSchema();
     // Before the load, the library has committed a position that marks the data as incomplete.
     this.commit(this.#position);

@@ -9,6 +9,7 @@
 import { createHash } from 'node:crypto';
 import { RslError } from '@rsl/core';
 import { encodeItem, endOfItems } from '../values/state-codec.ts';
+import { batchesOf, EncodedRows, inBatches } from './row-batch.ts';
 
 export type Items = Iterable<unknown> | AsyncIterable<unknown>;
 type ItemResult = IteratorResult<unknown>;
@@ -23,12 +24,18 @@ type Steps<T> = Generator<Uint8Array | Promise<unknown>, T, unknown>;
 /** A chunk ends at either limit, so that the replica can pause even if the items are small. */
 const chunkBytes = 64 * 1024;
 const chunkItemsMax = 256;
-/** On a node, only this much of a snapshot is compared with the witness. */
+/**
+ * On a node, only this much of a snapshot is compared with the witness. Nothing is compared for
+ * `SqliteStore`, whose `save` is the library's own, and which alone yields batches.
+ */
 const comparedBytesMax = 16 * 1024 * 1024;
 const noBytes = new Uint8Array(0);
 
 export const isAsync = (items: Items): items is AsyncIterable<unknown> =>
   Symbol.asyncIterator in items;
+
+const bytesOf = (item: unknown): Uint8Array =>
+  item instanceof EncodedRows ? item.bytes : encodeItem(item);
 
 /** Encodes the items of one call of `save`, and hashes the first `hashedBytesMax` bytes. */
 class ItemReader {
@@ -67,7 +74,7 @@ class ItemReader {
       const { done, value } = (this.#isAsync ? yield Promise.resolve(next) : next) as ItemResult;
       this.isDone = done === true;
       // Encode the item at once, because the iterator may reuse its object for the next one.
-      const part = this.isDone ? endOfItems : encodeItem(value);
+      const part = this.isDone ? endOfItems : bytesOf(value);
       parts.push(part);
       bytes += part.length;
     }
@@ -149,7 +156,8 @@ export class ItemStream {
 
   #open(items: Items): ItemReader {
     const { comparesWholeSaves } = this.#options;
-    const reader = new ItemReader(items, comparesWholeSaves ? Infinity : comparedBytesMax);
+    const nodeBytesMax = inBatches in items ? 0 : comparedBytesMax;
+    const reader = new ItemReader(batchesOf(items), comparesWholeSaves ? Infinity : nodeBytesMax);
     this.#readers.push(reader);
     return reader;
   }

@@ -63,5 +63,6 @@ export async function* readSavedItems(chunks: AsyncIterable<Uint8Array>): AsyncG
     if (loader.header !== undefined && loader.header.slot === undefined)
       throw new Error('the snapshot was saved from a state in memory');
   }
-  yield* readItems(loader.loaded.state as CustomState, loader, iterator, () => {});
+  const take = (): Iterable<unknown> => loader.takeItems();
+  yield* readItems(loader.loaded.state as CustomState, loader, iterator, { take });
 }

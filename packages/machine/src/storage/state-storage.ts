@@ -29,6 +29,7 @@ import {
 import { PendingWork } from '../work/pending-work.ts';
 import { decodeRecord } from '../work/work-item.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
+import { decodeInBatches, inBatches } from './row-batch.ts';
 import type { Store } from '../definition/store.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
@@ -208,7 +209,9 @@ export class StateStorage {
           : { slot, version, history: incompleteHistory };
       this.commit(incomplete);
       const onProgress = (): void => this.commit(incomplete);
-      await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);
+      const read = (take: TakeItems): AsyncIterator<unknown> =>
+        readItems(state as CustomState, loader, chunks, { take, onProgress });
+      await this.#callLoad(read, version);
     }
     this.#state.work.replaceWith(work);
     if (slot !== undefined) this.commit({ slot, version });
@@ -216,8 +219,15 @@ export class StateStorage {
     return header;
   }
 
-  /** Passes `items` to the store's `load`, and throws unless `load` has received all of them. */
-  async #callLoad(items: AsyncIterator<unknown>, version: number): Promise<void> {
+  /** Passes the items to the store's `load`, and throws unless `load` has received all of them. */
+  async #callLoad(
+    read: (take: TakeItems) => AsyncIterator<unknown>,
+    version: number,
+  ): Promise<void> {
+    let isBatched = false;
+    const items = read((loader) =>
+      isBatched ? decodeInBatches(loader.takeItemTokens()) : loader.takeItems(),
+    );
     let failure: { readonly error: unknown } | undefined;
     const onError = (error: unknown): never => {
       failure ??= { error };
@@ -225,8 +235,14 @@ export class StateStorage {
     };
     // The iterator has no `return`, so that leaving a loop does not hide the remaining items.
     const iterator = { next: () => items.next().catch(onError) };
-    const iterable = { [Symbol.asyncIterator]: () => iterator } as AsyncIterable<never>;
-    await this.#state.store?.load(iterable, { version });
+    const iterable = {
+      [Symbol.asyncIterator]: () => iterator,
+      [inBatches](): object {
+        isBatched = true;
+        return iterable;
+      },
+    };
+    await this.#state.store?.load(iterable as AsyncIterable<never>, { version });
     if (failure !== undefined) throw failure.error;
     if ((await items.next()).done === true) return;
     const advice = 'make it async, and read them with `for await (const item of items)`';
@@ -270,23 +286,26 @@ const isCollection = (items: Items): boolean =>
   types.isSet(items) ||
   /^\[object (Array|Map|Set) Iterator\]$/.test(Object.prototype.toString.call(items));
 
+/** Decodes the items that have arrived. */
+type TakeItems = (loader: StateLoader) => Iterable<unknown>;
+
 /** Yields the saved items. Reads a chunk only when the items before it have been taken. */
 export async function* readItems(
   { saved }: CustomState,
   loader: StateLoader,
   chunks: AsyncIterator<Uint8Array>,
-  onProgress: () => void,
+  { onProgress, take }: { readonly take: TakeItems; readonly onProgress?: () => void },
 ): AsyncGenerator<unknown, void, void> {
-  yield* saved ?? loader.takeItems();
+  yield* saved ?? take(loader);
   for (let bytes = 0; saved === undefined && !loader.hasAllItems; ) {
     const { done, value } = await chunks.next();
     if (done === true) throw foreignSnapshotError();
     loader.add(value);
-    for (const item of loader.takeItems()) yield item;
+    for (const item of take(loader)) yield item;
     bytes += value.length;
     if (bytes < bytesPerLoadCommit) continue;
     bytes = 0;
-    onProgress();
+    onProgress?.();
   }
   await checkEnd(loader, chunks);
 }
