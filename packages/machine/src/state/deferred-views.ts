@@ -29,7 +29,7 @@ const targets = Array.from({ length: runItems }, (_, value) =>
 
 class Run {
   /** V8 searches for a trap at every access, and finds an own property sooner. */
-  readonly get = traps.readRowField;
+  readonly get: unknown = Reflect.get(traps, 'readRowField');
   readonly items = new Array<unknown>(runItems);
   readonly parent: View;
   readonly #onViewNeeded: () => void;
@@ -72,12 +72,12 @@ const traps = {
 for (const name of Object.getOwnPropertyNames(Reflect)) {
   const trap: unknown = Reflect.get(ObjectView.prototype, name);
   if (typeof trap !== 'function' || name === 'get') continue;
-  const { forwardToRowView } = {
+  const forwarder = {
     forwardToRowView(this: Run, target: Target, key: unknown, value: unknown, receiver: unknown) {
       return trap.call(this.viewAt(target[positionKey]), target, key, value, receiver) as unknown;
     },
   };
-  Reflect.set(Run.prototype, name, forwardToRowView);
+  Reflect.set(Run.prototype, name, Reflect.get(forwarder, 'forwardToRowView'));
 }
 
 /** The rows of one call. The `viewIndex` of a row's cell is the complement of the row's address. */

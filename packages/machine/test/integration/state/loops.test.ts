@@ -44,7 +44,10 @@ const steps: ((row: Row, found: Row[], state: State) => unknown)[] = [
   (row) => [delete row.n, row.n, 'n' in row, (row.note = null), Object.keys(row)],
   (row) => [delete row.n, (row.n = 1), JSON.stringify(row)],
   (row) => (row.tags ??= []).push(row.id),
-  (row) => [{ ...row }, Object.getPrototypeOf(row) === Object.prototype, String(row)].join(),
+  (row) =>
+    [{ ...row }, row]
+      .map((one) => Object.prototype.toString.call(one))
+      .join(`,${Object.getPrototypeOf(row) === Object.prototype},`),
   (row) => Reflect.defineProperty(row, 'id', { value: row.id + 1 }),
   (row, _, { rows }) => [rows.indexOf(row), rows.push(row), rows.at(-1) === row],
   (row, _, { chosen }) => [chosen.has(row), chosen.add(row).size],
