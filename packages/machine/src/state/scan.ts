@@ -54,9 +54,13 @@ export class Scan {
     if (size >= objectsMin) this.#viewsLeft = 0;
   }
 
-  /** `cell` must have no view. Returns undefined if it must get one. */
+  /** Counts an object that the query reaches, and returns whether the scan has started. */
+  pollStart(): boolean {
+    return this.hasStarted || ((this.#viewsLeft -= 1) < 0 && this.#tryStart());
+  }
+
+  /** The scan must have started, and `cell` have no view. Returns undefined if it must get one. */
   rowOf(cell: Cell, cache: RowCache): object | undefined {
-    if (!this.hasStarted && !this.#tryStart()) return undefined;
     return this.#valueOf(cache.get(cell) ?? this.#copy(cell, cache));
   }
 
@@ -70,9 +74,9 @@ export class Scan {
   }
 
   #tryStart(): boolean {
-    if ((this.#viewsLeft -= 1) >= 0 || this.#options.isRecordingReads()) return false;
+    if (this.#options.isRecordingReads()) return false;
     if (!this.#options.isAllowed()) {
-      this.#viewsLeft = Infinity;
+      this.#viewsLeft = 2 ** 30 - 1; // Infinity would make the field slower.
       return false;
     }
     this.#number = scanCount += 1;

@@ -225,7 +225,8 @@ export class Tracker implements Transactions, ViewOwner {
     if (parent !== undefined && parent === this.#loopParent && this.#mayDefer(cell))
       return this.#reachInLoop(parent, key, cell);
     const scan = this.#scan;
-    if (scan === undefined || parent === undefined) return this.#reachView(parent, key, cell);
+    if (scan === undefined || parent === undefined || !scan.pollStart())
+      return this.#reachView(parent, key, cell);
     const mayBeRow = this.#viewOf(cell) === undefined && this.#isCurrent(parent);
     return (mayBeRow && scan.rowOf(cell, this.#rows)) || this.#reachView(parent, key, cell);
   }

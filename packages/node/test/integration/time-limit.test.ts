@@ -24,7 +24,7 @@ test('a fast loop that turns slow is ended', async () => {
   const app = new TestApp();
   // A package does not poll the limit, so the slow iterations make only 100 polls.
   app.write({
-    'node_modules/spin/package.json': '{ "type": "module" }',
+    'node_modules/spin/package.json': '{ "type": "module", "main": "index.js" }',
     'node_modules/spin/index.js': `export function spin() {
       for (const start = process.cpuUsage(); process.cpuUsage(start).user < 20_000; );
     }`,
