@@ -1,5 +1,4 @@
 import { defineConfig } from 'tsup';
-import { restoreConstants } from '../../tools/repo/build/restore-constants.ts';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
@@ -8,6 +7,5 @@ export default defineConfig(
     // Bundled, because its optional dependency has an install script, which users would have to
     // approve.
     bundle: ['msgpackr'],
-    productionPlugins: [restoreConstants],
   }),
 );

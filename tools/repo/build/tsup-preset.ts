@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import type { Options } from 'tsup';
+import { restoreConstants } from './restore-constants.ts';
 
 /** These are not published, so their code and types are inlined into the packages that use them. */
 const privatePackages = [
@@ -24,8 +25,6 @@ export type PackageBuildOptions = {
   /** Maps the name of each file that is copied next to the entry points to its source file. */
   readonly assets?: Readonly<Record<string, string>>;
   readonly esbuildPlugins?: Options['esbuildPlugins'];
-  /** These change the output of the production build. */
-  readonly productionPlugins?: Options['plugins'];
 };
 
 /**
@@ -119,7 +118,7 @@ function configureJavaScript(
     ],
     define: { CONTRACTS: String(name === 'development') },
     esbuildPlugins: buildOptions.esbuildPlugins ?? [],
-    plugins: (name === 'production' && buildOptions.productionPlugins) || [],
+    plugins: name === 'production' ? [restoreConstants] : [],
     esbuildOptions(options) {
       options.minifySyntax = name === 'production';
       options.legalComments = 'inline';
