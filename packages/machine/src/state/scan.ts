@@ -13,7 +13,7 @@ import { Table } from './table.ts';
 
 /** A scan starts after this many views, or with a loop over a collection of this size. */
 const objectsMin = 128;
-/** A row with up to this many items takes about as long to make as its view. */
+/** A row with up to this many items takes not much longer to make than its view. */
 const cheapItemsMax = 16;
 
 export interface ScanOptions {
@@ -34,13 +34,15 @@ export class Scan {
   #viewsLeft = objectsMin;
   #number = 0;
   #frozenUses = 0;
-  #isCopying = true;
-  #copyingMsLeft: number;
+  readonly #copyingMsMax: number;
+  #isCopying: boolean;
+  #copiedMs = 0;
 
-  /** After `copyingMsMax` of making rows, the first row that is not cheap is the last one. */
+  /** Makes rows for `copyingMsMax`, or for twice as long while they are cheap. */
   constructor(options: ScanOptions, copyingMsMax: number) {
     this.#options = options;
-    this.#copyingMsLeft = copyingMsMax;
+    this.#copyingMsMax = copyingMsMax;
+    this.#isCopying = copyingMsMax > 0;
   }
 
   /** True if views might have given the query another outcome. */
@@ -93,8 +95,9 @@ export class Scan {
     else cache.set(cell, row, builder.itemCount);
     const ms = performance.now() - startMs;
     this.#options.onCopied(ms);
-    this.#copyingMsLeft -= ms;
-    this.#isCopying = this.#copyingMsLeft > 0 || builder.itemCount <= cheapItemsMax;
+    this.#copiedMs += ms;
+    const factor = builder.itemCount <= cheapItemsMax ? 2 : 1;
+    this.#isCopying = this.#copiedMs < factor * this.#copyingMsMax;
     return row;
   }
 

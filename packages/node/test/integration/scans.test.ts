@@ -85,3 +85,16 @@ test('a query makes its copies again after the heap has dropped them', async () 
   await solo.commands['set']?.(7);
   expect(await solo.queries['run']?.(7)).toEqual([false, -1]);
 });
+
+test('a resent query, whose time limit cannot be extended, spends no time on copies', async () => {
+  const { solo } = await start(scanning('return rows.filter((r) => !types.isProxy(r)).length'));
+  const { codec } = solo.machine;
+  const query = codec.encodeQuery?.({ name: 'run', args: 0 }) as Uint8Array;
+  const runResent = () =>
+    solo.machine
+      .runResent((index) => (index === 0 ? { query } : undefined))
+      .map((outcome) => codec.decodeResult(outcome()));
+  expect(runResent()).toEqual([0]);
+  await solo.queries['run']?.(0);
+  expect(runResent()).toEqual([600]);
+});
