@@ -52,7 +52,7 @@ const options = `arguments, with their defaults:
   power-loss      --rounds 10, --seed 1
   nvm             --kills 3, --smoke
   swap            startReplica, startNode, --no-vm
-  rdma            names of tests, --smoke, --all (also the slow tests)
+  rdma            names of tests, --smoke, --all (also the slow tests), --address IP (no VM)
 Suites with speed targets also take --check-speed. See docs/internals/testing.md.`;
 
 const usage = [

@@ -60,6 +60,8 @@ rsl::Settings parse_settings(const Napi::Env &env, const Napi::Object &options) 
   settings.lanes_max = number("lanesMax");
   settings.ack_timeout = static_cast<uint8_t>(number("ackTimeout"));
   settings.retries = static_cast<uint8_t>(number("retries"));
+  if (!options.Get("trafficClass").IsUndefined())
+    settings.traffic_class = static_cast<uint8_t>(number("trafficClass"));
   settings.spin = std::chrono::microseconds(number("spinMicroseconds"));
   return settings;
 }
@@ -128,6 +130,7 @@ class Network : public Napi::ObjectWrap<Network> {
                         InstanceMethod<&Network::close_lane>("closeLane"),
                         InstanceMethod<&Network::private_data>("privateData"),
                         InstanceMethod<&Network::remote>("remote"),
+                        InstanceMethod<&Network::check_device>("checkDevice"),
                         InstanceMethod<&Network::counts>("counts"),
                         InstanceMethod<&Network::close>("close")});
   }
@@ -205,6 +208,12 @@ class Network : public Napi::ObjectWrap<Network> {
   /** remote(lane): returns the peer's host:port. */
   Napi::Value remote(const Napi::CallbackInfo &info) {
     return Napi::String::New(info.Env(), endpoint().remote(to_uint32(info[0])));
+  }
+
+  /** checkDevice(): reads the device's asynchronous events. */
+  void check_device(const Napi::CallbackInfo &) {
+    endpoint().check_device();
+    watcher_->schedule_work();
   }
 
   Napi::Value counts(const Napi::CallbackInfo &info) {

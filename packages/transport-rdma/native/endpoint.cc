@@ -36,7 +36,7 @@ rdma_conn_param make_parameters(const std::vector<uint8_t> &private_data, uint8_
 }  // namespace
 
 uint32_t Endpoint::dial(const sockaddr_storage &to, std::vector<uint8_t> private_data) {
-  if (device_removed_) throw Error("failed", "the device was removed");
+  if (is_device_lost_) throw Error("failed", "there is no RDMA device");
   Lane *lane = find_free_lane();
   if (lane == nullptr) throw Error("full", "all lanes are in use (lanesMax)");
   if (verbs_.rdma_create_id(cm_channel_.get(), &lane->id, context_of(*lane), RDMA_PS_TCP) != 0)
@@ -45,7 +45,9 @@ uint32_t Endpoint::dial(const sockaddr_storage &to, std::vector<uint8_t> private
   reinterpret_cast<sockaddr_in *>(&from)->sin_port = 0;
   lane->is_outbound = true;
   lane->private_data = std::move(private_data);
-  if (verbs_.rdma_resolve_addr(lane->id, reinterpret_cast<sockaddr *>(&from),
+  // The class must be set before the route is resolved. The peer then uses it as well.
+  if (!set_traffic_class(lane->id) ||
+      verbs_.rdma_resolve_addr(lane->id, reinterpret_cast<sockaddr *>(&from),
                                reinterpret_cast<sockaddr *>(&target), resolve_ms) != 0) {
     const int error = errno;
     close(*lane);
@@ -59,11 +61,8 @@ void Endpoint::accept(uint32_t token, const std::vector<uint8_t> &private_data) 
   Lane *lane = lane_of(token);
   if (lane == nullptr) return;
   rdma_conn_param parameters = make_parameters(private_data, settings_.retries);
-  uint8_t timeout = settings_.ack_timeout;
-  // Ignore a failure: older kernels reject this option and use their default timeout.
-  verbs_.rdma_set_option(lane->id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &timeout, 1);
-  const bool opened = lane->open(verbs_, domain_.get(), completions_.get());
-  if (!opened || verbs_.rdma_accept(lane->id, &parameters) != 0) fail_lane(*lane, kBroken, errno);
+  if (try_open(*lane) && verbs_.rdma_accept(lane->id, &parameters) != 0)
+    fail_lane(*lane, kBroken, -errno);
 }
 
 void Endpoint::start(uint32_t token, uint32_t credits, uint32_t slot_bytes) {
@@ -73,19 +72,20 @@ void Endpoint::start(uint32_t token, uint32_t credits, uint32_t slot_bytes) {
 size_t Endpoint::send(uint32_t token, const uint8_t *bytes, size_t length) {
   Lane *lane = lane_of(token);
   const int64_t taken = lane == nullptr ? 0 : lane->send(bytes, length);
-  if (taken < 0) fail_lane(*lane, kBroken, errno);
+  if (taken < 0) fail_lane(*lane, kBroken, -errno);
   return taken < 0 ? 0 : static_cast<size_t>(taken);
 }
 
 void Endpoint::end(uint32_t token) {
   Lane *lane = lane_of(token);
-  if (lane != nullptr && !lane->end()) fail_lane(*lane, kBroken, errno);
+  if (lane != nullptr && !lane->end()) fail_lane(*lane, kBroken, -errno);
 }
 
 void Endpoint::release(uint32_t token, uint32_t offset) {
   Lane *lane = lane_of(token);
   if (lane == nullptr) return;
-  if (!lane->release(slot_at(offset)) || !lane->return_credits()) fail_lane(*lane, kBroken, errno);
+  if (!lane->release(slot_at(offset)) || !lane->return_credits())
+    fail_lane(*lane, kBroken, -errno);
 }
 
 void Endpoint::close(uint32_t token) {
@@ -111,9 +111,18 @@ std::string Endpoint::remote(uint32_t token) {
   return host + ":" + std::to_string(ntohs(v4->sin_port));
 }
 
+void Endpoint::check_device() {
+  if (device_events_->poll_failure()) on_device_lost(kDeviceFailed);
+}
+
 void Endpoint::on_cm_readable() {
-  rdma_cm_event *event = nullptr;
-  while (verbs_.rdma_get_cm_event(cm_channel_.get(), &event) == 0) on_cm_event(event);
+  for (rdma_cm_event *event = nullptr;;) {
+    // librdmacm reports its own failures as status -1, and sets errno. The kernel's -1 is EPERM.
+    errno = EPERM;
+    if (verbs_.rdma_get_cm_event(cm_channel_.get(), &event) != 0) return;
+    if (event->status == -1) event->status = -errno;
+    on_cm_event(event);
+  }
 }
 
 void Endpoint::on_cq_readable() {
@@ -132,9 +141,10 @@ void Endpoint::on_cq_readable() {
 void Endpoint::poll() {
   using clock = std::chrono::steady_clock;
   ibv_wc wc[32];
-  needs_poll_ = true;
-  while (events_.size() < events_max) {
+  needs_poll_ = !is_device_lost_;
+  while (!is_device_lost_ && events_.size() < events_max) {
     const int count = ibv_poll_cq(completions_.get(), 32, wc);
+    if (count < 0) return on_device_lost(kDeviceFailed);
     for (int i = 0; i < count; i++) on_completion(wc[i]);
     if (count > 0) {
       if (settings_.spin.count() > 0) spin_until_ = clock::now() + settings_.spin;
@@ -163,11 +173,11 @@ void Endpoint::deliver(const std::function<void(std::vector<Event> &)> &callback
   if (!events.empty()) callback(events);
   for (const Event &event : events) {
     Lane *lane = event.kind == kMessage ? lane_of(event.lane) : nullptr;
-    if (lane != nullptr && !lane->release(slot_at(event.arg1))) fail_lane(*lane, kBroken, errno);
+    if (lane != nullptr && !lane->release(slot_at(event.arg1))) fail_lane(*lane, kBroken, -errno);
   }
   for (const Event &event : events) {
     Lane *lane = event.kind == kMessage ? lane_of(event.lane) : nullptr;
-    if (lane != nullptr && !lane->return_credits()) fail_lane(*lane, kBroken, errno);
+    if (lane != nullptr && !lane->return_credits()) fail_lane(*lane, kBroken, -errno);
   }
   reap();
 }
@@ -191,29 +201,31 @@ void Endpoint::on_cm_event(rdma_cm_event *event) {
     on_connect_request(id, std::move(private_data));
     return;
   }
-  if (type == RDMA_CM_EVENT_DEVICE_REMOVAL && id == listener_.get()) {
-    on_device_removed();
-    return;
-  }
+  if (type == RDMA_CM_EVENT_DEVICE_REMOVAL && id == listener_.get())
+    return on_device_lost(kRemoved);
+  // A bond has failed over. The listener stays on its device, which no longer receives requests.
+  if (type == RDMA_CM_EVENT_ADDR_CHANGE) return on_device_lost(kAddressMoved);
   Lane *lane = lane_of(static_cast<uint32_t>(reinterpret_cast<uintptr_t>(id->context)));
   if (lane != nullptr && lane->id == id)
     on_lane_event(*lane, type, status, std::move(private_data));
 }
 
-/** Closes all lanes and reports the removal. The endpoint is now unusable and must be replaced. */
-void Endpoint::on_device_removed() {
-  device_removed_ = true;
+/** Closes all lanes and reports the loss. The endpoint is now unusable and must be replaced. */
+void Endpoint::on_device_lost(CloseReason reason) {
+  if (is_device_lost_) return;
+  is_device_lost_ = true;
+  needs_poll_ = false;
   // Close every lane here, because the kernel sends no event for requests not yet accepted.
   for (Lane &lane : lanes_) {
-    if (lane.id != nullptr && !lane.closed) fail_lane(lane, kRemoved, 0);
+    if (lane.id != nullptr && !lane.closed) fail_lane(lane, reason, 0);
   }
-  events_.push_back({kDeviceRemoved, 0, 0, 0});
+  events_.push_back({kDeviceLost, 0, reason, 0});
 }
 
 void Endpoint::on_connect_request(rdma_cm_id *id, std::vector<uint8_t> private_data) {
-  Lane *lane = find_free_lane();
+  Lane *lane = is_device_lost_ ? nullptr : find_free_lane();
   if (lane == nullptr) {
-    counts.refused_no_free_lane += 1;
+    if (!is_device_lost_) counts.refused_no_free_lane += 1;
     verbs_.rdma_reject(id, nullptr, 0);
     verbs_.rdma_destroy_id(id);
     return;
@@ -228,7 +240,10 @@ void Endpoint::on_lane_event(Lane &lane, rdma_cm_event_type type, int status,
                              std::vector<uint8_t> private_data) {
   switch (type) {
     case RDMA_CM_EVENT_ADDR_RESOLVED:
-      if (verbs_.rdma_resolve_route(lane.id, resolve_ms) != 0) fail_lane(lane, kUnreachable, errno);
+      // The kernel sends no event if our address moves to another device other than in a bond.
+      if (lane.id->verbs != device()) return on_device_lost(kAddressMoved);
+      if (verbs_.rdma_resolve_route(lane.id, resolve_ms) != 0)
+        fail_lane(lane, kUnreachable, -errno);
       return;
     case RDMA_CM_EVENT_ROUTE_RESOLVED:
       return connect(lane);
@@ -261,13 +276,19 @@ void Endpoint::on_lane_event(Lane &lane, rdma_cm_event_type type, int status,
 }
 
 void Endpoint::connect(Lane &lane) {
-  const bool is_our_device = lane.id->verbs == listener_->verbs;
   rdma_conn_param parameters = make_parameters(lane.private_data, settings_.retries);
+  if (try_open(lane) && verbs_.rdma_connect(lane.id, &parameters) != 0)
+    fail_lane(lane, kUnreachable, -errno);
+}
+
+bool Endpoint::try_open(Lane &lane) {
   uint8_t timeout = settings_.ack_timeout;
+  // Ignore a failure: older kernels reject this option and use their default timeout.
   verbs_.rdma_set_option(lane.id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &timeout, 1);
-  const bool opened = is_our_device && lane.open(verbs_, domain_.get(), completions_.get());
-  if (!opened || verbs_.rdma_connect(lane.id, &parameters) != 0)
-    fail_lane(lane, kUnreachable, errno);
+  if (lane.open(verbs_, domain_.get(), completions_.get())) return true;
+  if (errno == ENOMEM && lane.id->qp == nullptr) fail_lane(lane, kNoLockedMemory, 0);
+  else fail_lane(lane, kBroken, -errno);
+  return false;
 }
 
 // Completions.
@@ -279,14 +300,14 @@ void Endpoint::on_completion(const ibv_wc &wc) {
   const uint32_t number = static_cast<uint32_t>(wc.wr_id) & Lane::number_mask;
   if ((wc.wr_id & Lane::receive_flag) == 0) {
     if (lane->on_send_complete(number)) events_.push_back({kFinished, lane->token, 0, 0});
-    if (!lane->return_credits()) return fail_lane(*lane, kBroken, errno);
+    if (!lane->return_credits()) return fail_lane(*lane, kBroken, -errno);
   } else {
     counts.messages_in += 1;
     switch (lane->on_receive(number, wc.byte_len)) {
       case ReceiveResult::violation:
         return fail_lane(*lane, kViolation, 0);
       case ReceiveResult::broken:
-        return fail_lane(*lane, kBroken, errno);
+        return fail_lane(*lane, kBroken, -errno);
       case ReceiveResult::data:
         events_.push_back({kMessage, lane->token, offset_of(*lane, number) + Header::bytes,
                            wc.byte_len - Header::bytes});

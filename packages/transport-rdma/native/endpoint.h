@@ -2,10 +2,6 @@
 // completion queue, a connection manager and the slab, a block of registered memory that is divided
 // into message buffers (slots). The endpoint produces a list of events. It never blocks, starts a
 // thread or calls JavaScript.
-//
-// The endpoint does not call ibv_get_async_event: librdmacm opens each device once per process, so
-// all endpoints would share that queue. The failures that it reports also show up as error
-// completions, connection manager events or timeouts.
 #pragma once
 
 #include <netinet/in.h>
@@ -13,9 +9,11 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "device-events.h"
 #include "lane.h"
 #include "verbs.h"
 
@@ -30,8 +28,8 @@ enum EventKind : uint32_t {
   kWritable,            // a partial send can continue
   kRemoteEnded,         // the peer has ended its stream
   kFinished,            // the peer has received everything up to our end of stream
-  kClosed,              // arg1: CloseReason, arg2: status code
-  kDeviceRemoved,       // all lanes are closed and the endpoint is unusable
+  kClosed,              // arg1: CloseReason, arg2: a negated errno, or a status code of the device
+  kDeviceLost,          // arg1: CloseReason. All lanes are closed and the endpoint is unusable.
 };
 
 /** Must match `closeReasons` in src/native.ts. */
@@ -42,6 +40,9 @@ enum CloseReason : uint32_t {
   kBroken,
   kViolation,
   kRemoved,
+  kAddressMoved,
+  kDeviceFailed,
+  kNoLockedMemory,
 };
 
 struct Event {
@@ -56,6 +57,8 @@ struct Settings {
   /** An unacknowledged send is retried after 4.096 us * 2^ack_timeout, up to `retries` times. */
   uint8_t ack_timeout = 0;
   uint8_t retries = 0;
+  /** The type-of-service byte of our connections. If unset, the port's default applies. */
+  std::optional<uint8_t> traffic_class;
   /** How long to busy-poll after a completion. */
   std::chrono::microseconds spin{0};
 };
@@ -65,7 +68,7 @@ using Owned = std::unique_ptr<T, std::function<void(T *)>>;
 
 class Endpoint {
  public:
-  /** Starts listening. Throws Error. */
+  /** Starts listening. Throws Error, also if the device cannot hold `lanes_max` lanes. */
   explicit Endpoint(const Settings &settings);
   ~Endpoint();
   Endpoint(const Endpoint &) = delete;
@@ -74,6 +77,9 @@ class Endpoint {
   int cm_descriptor() const { return cm_channel_->fd; }
   int cq_descriptor() const { return cq_channel_->fd; }
   uint16_t port() const { return ntohs(verbs_.rdma_get_src_port(listener_.get())); }
+  /** The device that has the listen address, and the number of its port that has it. */
+  ibv_context *device() const { return listener_->verbs; }
+  uint8_t device_port() const { return listener_->port_num; }
   /** The memory of all slots. It may outlive the endpoint. */
   std::shared_ptr<uint8_t> slab() const { return slab_; }
   size_t slab_bytes() const { return settings_.layout.lane_bytes() * lanes_.size(); }
@@ -97,6 +103,8 @@ class Endpoint {
   const std::vector<uint8_t> *private_data(uint32_t token);
   /** Returns the peer's address as host:port. */
   std::string remote(uint32_t token);
+  /** Reads the device's asynchronous events. If it has failed, kDeviceLost follows. */
+  void check_device();
 
   // Called from the event loop.
 
@@ -115,14 +123,21 @@ class Endpoint {
   void listen();
   void open_device();
   void reserve_slab();
-  [[noreturn]] void fail(const char *message) const;
+  void check_queue_pairs();
+  Owned<rdma_cm_id> bind(sockaddr_storage address);
+  bool set_traffic_class(rdma_cm_id *id) const;
+  [[noreturn]] void fail(const std::string &call, const char *code = "failed") const;
+  /** Like `fail`, for a call that needs locked memory. */
+  [[noreturn]] void fail_allocation(const std::string &call) const;
 
   void on_cm_event(rdma_cm_event *event);
-  void on_device_removed();
+  void on_device_lost(CloseReason reason);
   void on_connect_request(rdma_cm_id *id, std::vector<uint8_t> private_data);
   void on_lane_event(Lane &lane, rdma_cm_event_type type, int status,
                      std::vector<uint8_t> private_data);
   void connect(Lane &lane);
+  /** Creates the lane's queue pair. If that fails, closes the lane and returns false. */
+  bool try_open(Lane &lane);
   void on_completion(const ibv_wc &wc);
 
   Lane *find_free_lane();
@@ -143,10 +158,11 @@ class Endpoint {
   Owned<ibv_pd> domain_;
   Owned<ibv_comp_channel> cq_channel_;
   Owned<ibv_cq> completions_;
+  std::optional<DeviceEvents> device_events_;
   Owned<ibv_mr> region_;
   std::vector<Lane> lanes_;
   std::vector<Event> events_;
-  bool device_removed_ = false;
+  bool is_device_lost_ = false;
   /** The number of closed lanes whose resources `reap` has yet to free. */
   uint32_t closed_lanes_ = 0;
   bool needs_poll_ = false;

@@ -7,8 +7,11 @@
 #pragma once
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
+#include <cstdlib>
 #include <cstring>
+#include <optional>
 #include <vector>
 
 #include "contracts.h"
@@ -70,6 +73,28 @@ struct Layout {
   static constexpr uint32_t spare_sends = 4;
 };
 
+/**
+ * Creates the queue pair of `id`. Returns the size of the largest message that can be sent inline,
+ * which saves the device a read from memory. On failure, returns nothing and sets errno.
+ */
+inline std::optional<uint32_t> create_queue_pair(const Verbs &verbs, rdma_cm_id *id,
+                                                 const Layout &layout, ibv_pd *domain,
+                                                 ibv_cq *completions) {
+  // Devices do not report their limit. Those of Broadcom and Intel refuse the first size.
+  for (const uint32_t inline_bytes : {220, 96, 0}) {
+    ibv_qp_init_attr attributes = {};
+    attributes.send_cq = attributes.recv_cq = completions;
+    attributes.qp_type = IBV_QPT_RC;
+    attributes.cap.max_send_wr = layout.sends();
+    attributes.cap.max_recv_wr = layout.receives();
+    attributes.cap.max_send_sge = attributes.cap.max_recv_sge = 1;
+    attributes.cap.max_inline_data = inline_bytes;
+    errno = EINVAL;  // Broadcom's provider refuses sizes without setting errno.
+    if (verbs.rdma_create_qp(id, domain, &attributes) == 0) return attributes.cap.max_inline_data;
+  }
+  return std::nullopt;
+}
+
 /** Totals over all lanes. */
 struct Counts {
   uint64_t wake_ups = 0;
@@ -85,6 +110,7 @@ struct Counts {
 
 enum class ReceiveResult { data, nothing, end, violation, broken };
 
+/** A method that fails sets errno. */
 class Lane {
  public:
   rdma_cm_id *id = nullptr;
@@ -121,18 +147,9 @@ class Lane {
 
   /** Creates the queue pair and posts all receives, before the peer can send. */
   bool open(const Verbs &verbs, ibv_pd *domain, ibv_cq *completions) {
-    ibv_qp_init_attr attributes = {};
-    attributes.send_cq = attributes.recv_cq = completions;
-    attributes.qp_type = IBV_QPT_RC;
-    attributes.cap.max_send_wr = layout_.sends();
-    attributes.cap.max_recv_wr = layout_.receives();
-    attributes.cap.max_send_sge = attributes.cap.max_recv_sge = 1;
-    attributes.cap.max_inline_data = requested_inline_bytes;
-    if (verbs.rdma_create_qp(id, domain, &attributes) != 0) {
-      attributes.cap.max_inline_data = 0;
-      if (verbs.rdma_create_qp(id, domain, &attributes) != 0) return false;
-    }
-    inline_bytes_ = attributes.cap.max_inline_data;
+    const auto inline_bytes = create_queue_pair(verbs, id, layout_, domain, completions);
+    if (!inline_bytes) return false;
+    inline_bytes_ = *inline_bytes;
     credits_ = credits_max_ = payload_max_ = owed_ = held_ = 0;
     head_ = tail_ = 0;
     send_blocked_ = remote_ended_ = local_ended_ = false;
@@ -243,7 +260,11 @@ class Lane {
   static constexpr uint64_t receive_flag = 0x80000000;
 
  private:
-  static constexpr uint32_t requested_inline_bytes = 220;
+  /** Posting a request returns its error number, which some providers negate. */
+  static bool check_posted(int result) {
+    if (result != 0) errno = std::abs(result);
+    return result == 0;
+  }
 
   uint32_t free_sends() const { return layout_.sends() - static_cast<uint32_t>(head_ - tail_); }
   uint8_t *next_send_slot() const {
@@ -275,7 +296,7 @@ class Lane {
     if (is_signaled || kind == Kind::end) work.send_flags |= IBV_SEND_SIGNALED;
     if (sge.length <= inline_bytes_) work.send_flags |= IBV_SEND_INLINE;
     ibv_send_wr *bad_work = nullptr;
-    if (ibv_post_send(id->qp, &work, &bad_work) != 0) return false;
+    if (!check_posted(ibv_post_send(id->qp, &work, &bad_work))) return false;
     counts_->messages_out += 1;
     head_ += 1;
     owed_ = 0;
@@ -292,7 +313,7 @@ class Lane {
     work.sg_list = &sge;
     work.num_sge = 1;
     ibv_recv_wr *bad_work = nullptr;
-    return ibv_post_recv(id->qp, &work, &bad_work) == 0;
+    return check_posted(ibv_post_recv(id->qp, &work, &bad_work));
   }
 
   Counts *counts_ = nullptr;

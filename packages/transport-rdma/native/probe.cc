@@ -2,8 +2,7 @@
 #include "probe.h"
 
 #include <arpa/inet.h>
-#include <sys/mman.h>
-#include <sys/resource.h>
+#include <ifaddrs.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -31,6 +30,7 @@ std::string gid_to_address(const ibv_gid &entry) {
 }
 
 std::vector<Port> list_ports(const Verbs &verbs, ibv_device *device) {
+  verbs.check_supported(device);
   const std::string name = verbs.ibv_get_device_name(device);
   const Owned<ibv_context> context = {
       verbs.ibv_open_device(device),
@@ -61,47 +61,56 @@ std::vector<Port> list_ports(const Verbs &verbs, ibv_device *device) {
   return ports;
 }
 
-std::string memlock_message(size_t needed) {
-  rlimit limit = {};
-  getrlimit(RLIMIT_MEMLOCK, &limit);
-  return std::to_string(needed) + " bytes of locked memory are needed, and the limit is " +
-         (limit.rlim_cur == RLIM_INFINITY ? "unlimited" : std::to_string(limit.rlim_cur));
+/** Returns this machine's IP addresses, except those that are valid only on one link. */
+std::vector<sockaddr_storage> list_local_addresses() {
+  ifaddrs *first = nullptr;
+  if (getifaddrs(&first) != 0) throw_errno("wrong-address", "getifaddrs");
+  const Owned<ifaddrs> list = {first, freeifaddrs};
+  std::vector<sockaddr_storage> addresses;
+  for (const ifaddrs *entry = first; entry != nullptr; entry = entry->ifa_next) {
+    const int family = entry->ifa_addr == nullptr ? AF_UNSPEC : entry->ifa_addr->sa_family;
+    const auto *v6 = reinterpret_cast<const sockaddr_in6 *>(entry->ifa_addr);
+    if (family == AF_INET)
+      std::memcpy(&addresses.emplace_back(), entry->ifa_addr, sizeof(sockaddr_in));
+    else if (family == AF_INET6 && !IN6_IS_ADDR_LINKLOCAL(&v6->sin6_addr))
+      std::memcpy(&addresses.emplace_back(), v6, sizeof *v6);
+  }
+  return addresses;
 }
 
-/** Checks that this much memory can be registered with the device. */
-void check_memory(const Verbs &verbs, ibv_device *device, size_t bytes) {
-  const Owned<ibv_context> context = {
-      verbs.ibv_open_device(device),
-      [&verbs](ibv_context *object) { verbs.ibv_close_device(object); }};
-  if (context == nullptr) throw_errno("no-device", "opening a device");
-  const Owned<ibv_pd> domain = {verbs.ibv_alloc_pd(context.get()),
-                                [&verbs](ibv_pd *object) { verbs.ibv_dealloc_pd(object); }};
-  if (domain == nullptr) throw_errno("no-device", "ibv_alloc_pd");
-  void *memory = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  if (memory == MAP_FAILED) throw Error("locked-memory", memlock_message(bytes));
-  ibv_mr *region = verbs.ibv_reg_mr(domain.get(), memory, bytes, IBV_ACCESS_LOCAL_WRITE);
-  if (region != nullptr) verbs.ibv_dereg_mr(region);
-  munmap(memory, bytes);
-  if (region == nullptr) throw Error("locked-memory", memlock_message(bytes));
+std::string describe_inactive(const Port &port) {
+  return "port " + std::to_string(port.number) + " of " + port.device + " is not active";
 }
 
-/** Checks that the connection manager is available and that the address belongs to a device. */
-void check_cm(const Verbs &verbs, const sockaddr_storage &listen) {
-  const Owned<rdma_event_channel> manager = {
-      verbs.rdma_create_event_channel(),
-      [&verbs](rdma_event_channel *object) { verbs.rdma_destroy_event_channel(object); }};
-  if (manager == nullptr) throw_errno("no-kernel-module", "/dev/infiniband/rdma_cm");
-  if (listen.ss_family == AF_UNSPEC) return;
-  rdma_cm_id *id = nullptr;
-  if (verbs.rdma_create_id(manager.get(), &id, nullptr, RDMA_PS_TCP) != 0)
-    throw_errno("no-kernel-module", "/dev/infiniband/rdma_cm");
-  sockaddr_storage address = listen;
+/** Opens an endpoint on `address`, as the transport will, and checks the device port it is on. */
+void check_endpoint(const Verbs &verbs, Settings settings, const sockaddr_storage &address) {
+  settings.listen = address;
   // Use an ephemeral port, since a running transport may hold the configured one.
-  reinterpret_cast<sockaddr_in *>(&address)->sin_port = 0;
-  const bool is_bound = verbs.rdma_bind_addr(id, reinterpret_cast<sockaddr *>(&address)) == 0;
-  const bool has_device = is_bound && id->verbs != nullptr;
-  verbs.rdma_destroy_id(id);
-  if (!has_device) throw Error("wrong-address", "the address does not belong to an RDMA device");
+  reinterpret_cast<sockaddr_in *>(&settings.listen)->sin_port = 0;
+  const Endpoint endpoint(settings);
+  for (const Port &port : list_ports(verbs, endpoint.device()->device)) {
+    if (port.number == endpoint.device_port() && port.state != IBV_PORT_ACTIVE)
+      throw Error("no-active-port", describe_inactive(port));
+  }
+}
+
+/**
+ * Checks the listen address. If there is none, any of the machine's addresses will do. `notes` says
+ * which devices are unusable, since the address may belong to one of them.
+ */
+void check_address(const Verbs &verbs, const Settings &settings, const std::string &notes) {
+  const bool is_given = settings.listen.ss_family != AF_UNSPEC;
+  const std::string message = is_given ? "the address does not belong to a usable RDMA device"
+                                       : "no usable RDMA device has an IP address";
+  Error failure("wrong-address", message + notes);
+  for (const auto &address : is_given ? std::vector{settings.listen} : list_local_addresses()) {
+    try {
+      return check_endpoint(verbs, settings, address);
+    } catch (const Error &error) {
+      if (std::strcmp(error.code, "wrong-address") != 0) failure = error;
+    }
+  }
+  throw failure;
 }
 
 }  // namespace
@@ -113,19 +122,26 @@ std::vector<Port> probe(const Settings &settings) {
       verbs.ibv_get_device_list(&count),
       [&verbs](ibv_device **object) { verbs.ibv_free_device_list(object); }};
   if (devices == nullptr) throw_errno("no-kernel-module", "/dev/infiniband/uverbs*");
-  if (count == 0) throw Error("no-device", "there is no RDMA device");
   std::vector<Port> ports;
-  ibv_device *active = nullptr;
+  Error no_port("no-device", "there is no RDMA device");
+  std::string notes;
   for (int index = 0; index < count; index++) {
-    ibv_device *device = devices.get()[index];
-    for (const Port &port : list_ports(verbs, device)) {
-      if (port.state == IBV_PORT_ACTIVE) active = device;
-      ports.push_back(port);
+    try {
+      for (const Port &port : list_ports(verbs, devices.get()[index])) ports.push_back(port);
+    } catch (const Error &error) {
+      // Skip the device, because the transport may use another one.
+      no_port = error;
+      notes += std::string("; ") + error.what();
     }
   }
-  if (active == nullptr) throw Error("no-active-port", "no RDMA device has an active port");
-  check_cm(verbs, settings.listen);
-  check_memory(verbs, active, settings.layout.lane_bytes() * settings.lanes_max);
+  if (ports.empty()) throw no_port;
+  bool has_active_port = false;
+  for (const Port &port : ports) {
+    if (port.state == IBV_PORT_ACTIVE) has_active_port = true;
+    else notes += "; " + describe_inactive(port);
+  }
+  if (!has_active_port) throw Error("no-active-port", notes.substr(2));
+  check_address(verbs, settings, notes);
   return ports;
 }
 

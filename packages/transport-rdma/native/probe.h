@@ -19,7 +19,7 @@ struct Port {
   std::vector<std::string> addresses;
 };
 
-/** Lists all ports. Throws Error if the machine lacks a prerequisite for using `settings`. */
+/** Lists the ports of all usable devices. Throws Error if `settings` would not work here. */
 std::vector<Port> probe(const Settings &settings);
 
 }  // namespace rsl

@@ -11,6 +11,7 @@
 #undef ibv_reg_mr
 #undef ibv_query_port
 
+#include <mutex>
 #include <stdexcept>
 #include <string>
 
@@ -27,7 +28,8 @@ struct Error : std::runtime_error {
   X(ibv_destroy_comp_channel) X(ibv_create_cq) X(ibv_destroy_cq) X(ibv_get_cq_event)         \
   X(ibv_ack_cq_events) X(ibv_modify_qp) X(ibv_fork_init) X(ibv_get_device_list)              \
   X(ibv_free_device_list) X(ibv_get_device_name) X(ibv_open_device) X(ibv_close_device)      \
-  X(ibv_query_device) X(ibv_query_port) X(ibv_query_gid)
+  X(ibv_query_device) X(ibv_query_port) X(ibv_query_gid) X(ibv_get_async_event)              \
+  X(ibv_ack_async_event)
 #define RSL_RDMACM(X)                                                                        \
   X(rdma_create_event_channel) X(rdma_destroy_event_channel) X(rdma_create_id)               \
   X(rdma_destroy_id) X(rdma_bind_addr) X(rdma_listen) X(rdma_resolve_addr)                   \
@@ -52,6 +54,23 @@ struct Verbs {
 #define RSL_LOOK_UP(name) look_up(rdmacm, #name, name);
     RSL_RDMACM(RSL_LOOK_UP)
 #undef RSL_LOOK_UP
+    // Older kernels need this call to keep registered memory valid across fork(). It must precede
+    // the first registration in the process, and it is not thread-safe. It fails only if other code
+    // has registered memory before, which cannot be undone.
+    static std::mutex mutex;
+    const std::lock_guard<std::mutex> lock(mutex);
+    ibv_fork_init();
+  }
+
+  /** Throws Error unless `device` uses InfiniBand or RoCE. */
+  void check_supported(ibv_device *device) const {
+    if (device->transport_type == IBV_TRANSPORT_IB) return;
+    // On iWARP, a send completes before the peer has received it, so closing a connection could
+    // lose messages. A software device also competes with the TCP listener for its port.
+    const char *reason = device->transport_type == IBV_TRANSPORT_IWARP
+                             ? " is an iWARP device"
+                             : " is a device without reliable connections, such as EFA or usNIC";
+    throw Error("unsupported-device", ibv_get_device_name(device) + std::string(reason));
   }
 
  private:

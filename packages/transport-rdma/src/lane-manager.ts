@@ -1,4 +1,5 @@
 /** Opens one RDMA device, and routes the events of each lane (RDMA connection) to its socket. */
+import { getSystemErrorMap } from 'node:util';
 import { requires } from '@rsl/contracts';
 import { RslError } from '@rsl/core';
 import { listenError, realTimers } from '@rsl/core/protocol';
@@ -21,8 +22,11 @@ const eventLength = 4;
 /** Receives the events that do not belong to an existing socket. */
 export interface LaneManagerOwner {
   onConnectRequest(lane: number): void;
-  /** Called once a removed device's sockets have been closed and its resources released. */
-  onDeviceRemoved(): void;
+  /**
+   * Called if the device was removed, has failed or no longer has the address. Its sockets are
+   * closed by then, and its resources released.
+   */
+  onDeviceLost(reason: string): void;
 }
 
 export class LaneManager {
@@ -67,10 +71,15 @@ export class LaneManager {
     });
   }
 
-  /** Starts connecting. Throws if no lane is free or the device was removed. */
+  /** Starts connecting. Throws if no lane is free or the device was lost. */
   dial(socket: RdmaSocket, { host, port }: HostPort, privateData: Uint8Array): void {
     if (this.#finalCounters !== undefined) throw new Error('there is no RDMA device');
     this.register(socket, this.network.dial(host, port, privateData));
+  }
+
+  /** Checks whether the device has failed. Call this regularly. */
+  tick(): void {
+    if (this.#finalCounters === undefined) this.network.checkDevice();
   }
 
   /** Waits for all sockets to close, then releases the device. */
@@ -120,9 +129,9 @@ export class LaneManager {
       this.#owner.onConnectRequest(lane);
       return;
     }
-    if (kind === eventKinds.deviceRemoved) {
+    if (kind === eventKinds.deviceLost) {
       this.#releaseDevice();
-      this.#owner.onDeviceRemoved();
+      this.#owner.onDeviceLost(closeReasons[arg1] ?? 'unknown');
       return;
     }
     const socket = this.#sockets.get(lane);
@@ -139,14 +148,20 @@ export class LaneManager {
   }
 }
 
-function createCloseError(reason: number, status: number): Error {
-  return new Error(`${closeReasons[reason] ?? 'unknown'} (status ${status})`);
+/** `statusBits` is a signed number: a negated errno, a status code of the device, or 0 for none. */
+function createCloseError(reason: number, statusBits: number): Error {
+  const status = statusBits | 0;
+  const text = closeReasons[reason] ?? 'unknown';
+  if (status === 0) return new Error(text);
+  return new Error(
+    `${text} (${getSystemErrorMap().get(status)?.join(': ') ?? `status ${status}`})`,
+  );
 }
 
 /** Converts a failure to open into an RSL error that identifies any missing prerequisite. */
 function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, error: unknown): Error {
   const address = formatAddress(options);
-  const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';
+  const isInUse = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
   const probe = isInUse ? undefined : probeWithAddon(addon, options);
   if (probe === undefined || probe.ok) return listenError(address, error);
   const message = `RDMA is unavailable on ${address}: ${probe.message}`;

@@ -29,6 +29,8 @@ export interface NativeNetwork {
   privateData(lane: number): Buffer;
   /** The peer's address, as `host:port`. */
   remote(lane: number): string;
+  /** Reads the device's asynchronous events. If it has failed, a `deviceLost` event follows. */
+  checkDevice(): void;
   counts(): Readonly<Record<string, number>>;
   close(): void;
 }
@@ -36,7 +38,7 @@ export interface NativeNetwork {
 export interface NativeNetworkOptions {
   /** The directory of libibverbs and librdmacm, or empty to use the loader's search path. */
   readonly libraryFolder: string;
-  /** The local address. It may be empty for `probe`, which then skips the address check. */
+  /** The local address. It may be empty for `probe`, which then tries every local address. */
   readonly host: string;
   readonly port: number;
   readonly slotBytes: number;
@@ -46,6 +48,7 @@ export interface NativeNetworkOptions {
   readonly ackTimeout: number;
   readonly retries: number;
   readonly spinMicroseconds: number;
+  readonly trafficClass: number | undefined;
 }
 
 /** One port of a device. `state` is an `ibv_port_state` value. */
@@ -76,17 +79,20 @@ export const eventKinds = {
   remoteEnded: 6,
   finished: 7,
   closed: 8,
-  deviceRemoved: 9,
+  deviceLost: 9,
 } as const;
 
 /** Indexed by `CloseReason` in native/endpoint.h. */
 export const closeReasons = [
   'unknown',
-  'connection refused: no listener or no free lane',
+  'connection refused: no listener, or the peer has no free lane or locked memory',
   'host unreachable',
   'closed by the peer',
   'the connection is broken',
   'received a malformed message',
   'the device was removed',
+  'the address has moved to another device',
+  'the device or its completion queue has failed',
+  'out of locked memory; raise the limit (ulimit -l, or LimitMEMLOCK= in systemd)',
 ] as const;
 export const closeReasonPeerClosed = 3;

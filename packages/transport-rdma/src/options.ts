@@ -1,6 +1,7 @@
 /** Options for the RDMA transport, and their validation. */
 import { isIP } from 'node:net';
 import { InvalidOptionError } from '@rsl/core';
+import { checkInteger } from '@rsl/core/protocol';
 import {
   type HostPort,
   internalPeeringOptions,
@@ -22,6 +23,12 @@ export interface RdmaOptions {
   readonly allowUnauthenticated?: boolean;
   /** Encrypts and authenticates every message, which costs a few µs. Must match on all members. */
   readonly seal?: boolean;
+  /**
+   * The traffic class (type-of-service byte) of the connections, from 0 to 255. On RoCE, it is four
+   * times the DSCP value, plus the ECN bits. Use the same on all members. Defaults to the default
+   * of the device's port.
+   */
+  readonly trafficClass?: number;
   /**
    * Maximum open lanes. A lane is an RDMA queue pair, and each peer needs two. The buffers of all
    * lanes are locked in RAM at startup. Defaults to 24.
@@ -55,8 +62,11 @@ const ranges = {
 const internalOptions = {
   /** This is lower than for TCP, because each pending handshake occupies a lane. */
   handshakesMax: 8,
-  /** Maximum messages in flight per lane. */
-  credits: 32,
+  /**
+   * Maximum messages in flight per lane. With more, the default lanes and their queues would not
+   * fit in 8 MiB of locked memory.
+   */
+  credits: 24,
   /** Bytes per RDMA message buffer. Larger protocol messages are split. */
   slotBytes: 4_096,
   /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. */
@@ -69,8 +79,10 @@ const internalOptions = {
 
 function parseTuning(options: Partial<RdmaOptions>) {
   const internal = { ...internalPeeringOptions(options), ...internalOptions };
-  const otherNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal'];
-  return parseNumericOptions(ranges, internal, options, otherNames);
+  const otherNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'trafficClass'];
+  const { trafficClass } = options;
+  if (trafficClass !== undefined) checkInteger('trafficClass', trafficClass, 0, 255);
+  return { ...parseNumericOptions(ranges, internal, options, otherNames), trafficClass };
 }
 
 const keyBytesMin = 16;

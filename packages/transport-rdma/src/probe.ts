@@ -23,10 +23,12 @@ export type RdmaProbeErrorCode =
   | 'no-library'
   | 'no-kernel-module'
   | 'no-device'
+  | 'unsupported-device'
   | 'no-permission'
   | 'no-active-port'
   | 'wrong-address'
-  | 'locked-memory';
+  | 'locked-memory'
+  | 'device-failed';
 
 /** The result of {@link probeRdma}. On failure, `message` describes the problem and the fix. */
 export type RdmaProbeResult =
@@ -39,6 +41,7 @@ const remedies = {
   'no-device':
     'install a device, load its driver, or create a software device: ' +
     'rdma link add rxe0 type rxe netdev eth0',
+  'unsupported-device': 'use an InfiniBand or RoCE device, or the TCP transport',
   'no-permission': 'allow this user to read and write /dev/infiniband/*',
   'no-active-port':
     'connect a cable and bring the interface up (ip link set eth0 up; ibv_devinfo); InfiniBand ' +
@@ -47,6 +50,7 @@ const remedies = {
   'locked-memory':
     'raise the locked memory limit (ulimit -l, or LimitMEMLOCK= in systemd), or lower the ' +
     'option lanesMax',
+  'device-failed': "see the driver's messages (dmesg), or lower the option lanesMax",
 } as const;
 
 /** Indexed by `ibv_port_state`. */
@@ -60,10 +64,11 @@ const portStates: readonly RdmaDevice['state'][] = [
 ];
 
 /**
- * Checks the prerequisites of {@link rdma}: libraries, kernel modules, a device with an active
- * port, permissions, and enough locked memory for these options. If `listen` is set, also checks
- * that the address belongs to a device. A missing prerequisite is reported in the result and never
- * thrown, even on an unsupported platform. Throws RSL_INVALID_OPTION for an invalid option.
+ * Checks the prerequisites of {@link rdma}, by creating the buffers and queues that these options
+ * need on the device port that has the address `listen`. That port must be active. Without
+ * `listen`, any address of this machine will do. A missing prerequisite is reported in the result
+ * and never thrown, even on an unsupported platform. Throws RSL_INVALID_OPTION for an invalid
+ * option.
  */
 export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
   const networkOptions = parseNetworkOptions(options);

@@ -6,6 +6,7 @@ import {
   Connection,
   type ConnectionOwner,
   type ConnectionContext,
+  DialError,
   formatAddress,
   type PeerHandler,
   type Handshake,
@@ -48,11 +49,11 @@ export class RdmaBackend implements TransportBackend {
   ): Connection {
     if (this.#listener === undefined) throw new Error('dial called before createListener');
     const { laneManager } = this.#listener;
-    const { authenticator } = this.#deps;
+    const { authenticator, settings } = this.#deps;
     const socket = new RdmaSocket(laneManager.network, address.host);
     const connection = new Connection(socket, formatAddress(address), protocol, context, owner);
     socket.reader = connection;
-    const cancel = resolveHost(address.host, (error, host) => {
+    const cancel = resolveHost(address.host, isIP(settings.listen.host), (error, host) => {
       if (socket.isClosed) return;
       if (error !== null) {
         socket.fail(error);
@@ -77,15 +78,26 @@ export class RdmaBackend implements TransportBackend {
 }
 
 /**
- * Looks up `host`, and returns a function that cancels the lookup. The result is not cached, so
- * that a replica can move to another machine.
+ * Looks up `host`, and returns a function that cancels the lookup. The address must have the IP
+ * version (`family`) of the listen address, from which we dial. The result is not cached, so that a
+ * replica can move to another machine.
  */
 function resolveHost(
   host: string,
+  family: number,
   callback: (error: Error | null, host: string) => void,
 ): () => void {
-  if (isIP(host) === 0)
-    return lookUpHost(host, {}, (error, address) => callback(error, address as string));
-  callback(null, host);
+  const missing = `${host} has no IPv${family} address, which listening on IPv${family} requires`;
+  if (isIP(host) === 0) {
+    return lookUpHost(host, { family }, (error, address) =>
+      callback(
+        error?.code === 'ENOTFOUND' ? new DialError('dns', missing) : error,
+        address as string,
+      ),
+    );
+  }
+  if (isIP(host) === family) callback(null, host);
+  // Fail asynchronously, because the caller may not have stored its connection yet.
+  else realTimers.nextTick(() => callback(new Error(missing), ''));
   return () => {};
 }

@@ -1,6 +1,7 @@
 /**
  * Listens on the RDMA device that owns an address, and accepts *lanes* (RDMA queue pairs). If the
- * device is removed, the listener releases it and retries with backoff until it can listen again.
+ * device is removed, fails or loses the address, the listener releases it and retries with backoff
+ * until it can listen again.
  */
 import { isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
@@ -35,7 +36,7 @@ export class RdmaListener implements PeerListener {
   readonly #handler: PeerHandler;
   readonly #backoff: Backoff;
   /**
-   * Manages the open device. If the device is removed, outgoing connections fail until
+   * Manages the open device. If the device is lost, outgoing connections fail until
    * `#listenAgain` succeeds.
    */
   #laneManager: LaneManager | undefined;
@@ -68,6 +69,7 @@ export class RdmaListener implements PeerListener {
 
   tick(): void {
     this.#handshakes.tick();
+    this.#laneManager?.tick();
     if (this.#context.time.nowMs >= this.#retryAtMs && !this.#isClosed) this.#listenAgain();
   }
 
@@ -86,15 +88,15 @@ export class RdmaListener implements PeerListener {
     const { addon, settings } = this.#deps;
     return new LaneManager(addon, address, settings, {
       onConnectRequest: (lane) => this.#onConnectRequest(lane),
-      onDeviceRemoved: () => this.#onDeviceRemoved(),
+      onDeviceLost: (reason) => this.#onDeviceLost(reason),
     });
   }
 
-  #onDeviceRemoved(): void {
+  #onDeviceLost(reason: string): void {
     const { counters, log, time } = this.#context;
     counters.increment('deviceRemovals');
-    const message = 'RDMA device removed; waiting for it to return';
-    log.writeLimited('warn', 'device', { address: this.#addressText }, message);
+    const message = 'lost the RDMA device; trying to listen again';
+    log.writeLimited('warn', 'device', { address: this.#addressText, reason }, message);
     this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
   }
 

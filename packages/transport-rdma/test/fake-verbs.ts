@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { addonFlags, compile } from '@rsl/addon/build';
 
 const packagePath = (name: string): string => fileURLToPath(new URL(`../${name}`, import.meta.url));
-const sources = ['fake-verbs.cc', 'fake-device.h', 'fake-manager.h'].map((name) =>
+const sources = ['fake-verbs.cc', 'fake-device.h', 'fake-manager.h', 'fake-memory.h'].map((name) =>
   join(packagePath('native/test'), name),
 );
 
@@ -37,6 +37,16 @@ export function buildFakeVerbs(flags: readonly string[] = []): string {
 export interface FakeDevice {
   remove(): void;
   restore(): void;
+  /** These move the address to another device, with and without an event. */
+  failOverBond(): void;
+  moveAddress(): void;
+  /** These break the completion queues, which report it in an event or when they are polled. */
+  failQueues(): void;
+  failPolling(): void;
+  /** Breaks the completion queues, and reports a fatal error of the device. */
+  fail(): void;
+  /** The traffic class of the latest connection, or -1 for the default. */
+  trafficClass(): number;
 }
 
 /** Returns the device of `buildFakeVerbs()` without flags. See native/test/fake-switch.cc. */

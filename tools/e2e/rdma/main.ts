@@ -6,11 +6,13 @@
  *     --smoke      only two of the `combinations` of RDMA with the log stores and optional parts
  *     --all        every test except bench
  *     <test>...    the named tests
+ *     --address IP the conformance suite and the benchmark, on this machine's own device
  *
  * Unless `combinations` is named, it runs only enough of them to pair RDMA with every choice.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -28,11 +30,15 @@ import { VirtualMachine, requiredVmPrograms } from '../vm/virtual-machine.ts';
 
 const flag = { type: 'boolean', default: false } as const;
 const { values, positionals } = parseArgs({
-  options: { smoke: flag, all: flag, ...checkSpeedOption },
+  options: { smoke: flag, all: flag, address: { type: 'string' }, ...checkSpeedOption },
   allowPositionals: true,
 });
-if ([values.smoke, values.all, positionals.length > 0].filter(Boolean).length > 1) {
-  exitWithUsageError('Use only one of --smoke, --all and a list of tests.');
+const { address } = values;
+if ([values.smoke, values.all, address, positionals.length > 0].filter(Boolean).length > 1) {
+  exitWithUsageError('Use only one of --smoke, --all, --address and a list of tests.');
+}
+if (address !== undefined && isIP(address) === 0) {
+  exitWithUsageError(`--address must be the IP address of an RDMA device, got "${address}".`);
 }
 
 const programs = {
@@ -46,6 +52,14 @@ const serversProgram = join(packageFolder, 'prebuilds/servers.js');
 const combinationsProgram = fileURLToPath(new URL('../combinations/launch.mjs', import.meta.url));
 const nvmFolder = join(packageFolder, '../log-nvm');
 
+if (address !== undefined) {
+  const problem = ensureAddonBuilt(packageFolder);
+  if (problem !== undefined) exitWithUsageError(problem);
+  bundleGuestPrograms();
+  const args = [join(packageFolder, 'prebuilds/own-device.js'), address];
+  process.exit(spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1);
+}
+
 const skipReason =
   describeMissingPrograms(programs) ??
   ensureAddonBuilt(packageFolder) ??
@@ -55,7 +69,7 @@ if (skipReason !== undefined) skipSuite('rdma', skipReason);
 const counts = { passed: 0, failed: 0 };
 const missedTargets: string[] = [];
 // Everything is built on the host, because compiling under emulation takes minutes.
-execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
+bundleGuestPrograms();
 if (values.smoke) await runCombinations(['--smoke']);
 else {
   compileTestPrograms();
@@ -65,6 +79,10 @@ else {
 if (counts.failed > 0) process.exitCode = 1;
 if (values['check-speed']) for (const target of missedTargets) reportMissedSpeedTarget(target);
 printCounts(counts);
+
+function bundleGuestPrograms(): void {
+  execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
+}
 
 function compileTestPrograms(): void {
   const sources = ['test/fuzz.cc', 'endpoint.cc', 'endpoint-open.cc'];

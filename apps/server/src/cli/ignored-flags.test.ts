@@ -13,6 +13,8 @@ test.each<[Partial<StartSettings>, string[]]>([
   [{ logBytes: 1, log: 'rsl.log' }, []],
   [{ sharedKeyFile: 'key' }, ['--shared-key-file']],
   [{ sharedKeyFile: 'key', transport: 'rdma' }, []],
+  [{ trafficClass: 0 }, ['--traffic-class']],
+  [{ trafficClass: 0, transport: 'both' }, []],
   [{ allowPlaintext: true, ...tlsOnly }, ['--allow-plaintext']],
   [{ allowPlaintext: true }, []],
   [{ adminHost: ['a'] }, ['--admin-host']],

@@ -23,6 +23,11 @@ export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[
       reason: 'it protects only RDMA; to protect TCP, use --tls-cert',
     },
     {
+      option: '--traffic-class',
+      isIgnored: settings.trafficClass !== undefined && transport === 'tcp',
+      reason: 'it applies only to RDMA',
+    },
+    {
       option: '--admin-host',
       isIgnored: settings.adminHost.length > 0 && settings.admin === undefined,
       reason: 'it applies only to --admin',

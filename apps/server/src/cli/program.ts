@@ -115,6 +115,9 @@ function addReplicaOptions(command: Command): Command {
         .default('tcp'),
     )
     .option('--listen-rdma <ip:port>', 'RDMA listen address for --transport both', parseHostPort)
+    .option('--traffic-class <n>', 'traffic class of RDMA connections; 0 to 255', (text) =>
+      parseBoundedInteger(text, 0, 255),
+    )
     .option('--shared-key-file <path>', 'file with the secret key that members share for RDMA');
   command
     .optionsGroup('Upgrades and recovery:')

@@ -25,7 +25,11 @@ export function createNetwork(
     return { ...endpoint, clients: { ...endpoint.clients, reloadTls, tlsStatus } };
   };
   const createRdma = () =>
-    rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(settings.sharedKeyFile) });
+    rdma({
+      listen: formatAddress(listenRdma),
+      sharedKey: readKey(settings.sharedKeyFile),
+      ...(settings.trafficClass !== undefined && { trafficClass: settings.trafficClass }),
+    });
   if (transport === 'rdma') return { transport: createRdma(), clients: createListener() };
   const { clients, transport: bulk } =
     (separate ?? listen) === listen

@@ -28,6 +28,8 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly transport: 'tcp' | 'rdma' | 'both';
   /** A file with a secret that all replicas share. Required for transports `rdma` and `both`. */
   readonly sharedKeyFile?: string;
+  /** The type-of-service byte of RDMA connections. */
+  readonly trafficClass?: number;
   /** The data directory. */
   readonly data: string;
   /** A log file on persistent memory. By default the log is stored under `data`. */

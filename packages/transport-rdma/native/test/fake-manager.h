@@ -16,6 +16,8 @@ struct EventChannel : rdma_event_channel {
 struct Id : rdma_cm_id {
   Id *other = nullptr;
   uint16_t port = 0;
+  /** -1 stands for the default of the port. */
+  int traffic_class = -1;
   int unacknowledged = 0;
   /** False for an inbound id that is not accepted yet, which gets no device removal event. */
   bool gets_events = true;
@@ -25,6 +27,8 @@ struct Id : rdma_cm_id {
 std::vector<Id *> ids;
 std::map<uint16_t, Id *> listeners;
 uint16_t next_port = 40'000;
+/** The traffic class of the route that was resolved last. */
+int routed_traffic_class = -1;
 
 /** Queues an event for `id`. Pads `payload` to a length of `bytes`, as a real device does. */
 void post_event(Id *id, rdma_cm_event_type type, int status = 0,
@@ -46,6 +50,18 @@ void post_event(Id *id, rdma_cm_event_type type, int status = 0,
 
 uint16_t port_of(const sockaddr *address) {
   return ntohs(reinterpret_cast<const sockaddr_in *>(address)->sin_port);
+}
+
+/** The fabric consists of the addresses in 127.0.0.0/8. */
+bool is_on_fabric(const sockaddr *address) {
+  const auto *v4 = reinterpret_cast<const sockaddr_in *>(address);
+  return address->sa_family == AF_INET && ntohl(v4->sin_addr.s_addr) >> 24 == 127;
+}
+
+uint16_t find_free_port() {
+  do next_port = next_port == 65'535 ? 40'000 : next_port + 1;
+  while (listeners.count(next_port) != 0 && listeners[next_port] != nullptr);
+  return next_port;
 }
 
 std::vector<uint8_t> payload_of(const rdma_conn_param *parameters) {
@@ -149,14 +165,15 @@ int rdma_destroy_id(rdma_cm_id *base) {
 int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail(EADDRNOTAVAIL)) return -1;
-  const auto *v4 = reinterpret_cast<sockaddr_in *>(address);
-  if (address->sa_family != AF_INET || ntohl(v4->sin_addr.s_addr) >> 24 != 127) {
+  // The connection manager does not know EFA devices.
+  if (!is_on_fabric(address) || is_host("efa")) {
     errno = ENODEV;
     return -1;
   }
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
-  static_cast<Id *>(id)->port = port_of(address) != 0 ? port_of(address) : next_port++;
+  id->port_num = 1;
+  static_cast<Id *>(id)->port = port_of(address) != 0 ? port_of(address) : find_free_port();
   return 0;
 }
 int rdma_listen(rdma_cm_id *base, int) {
@@ -172,28 +189,47 @@ int rdma_listen(rdma_cm_id *base, int) {
 }
 uint16_t rdma_get_src_port(rdma_cm_id *id) { return htons(static_cast<Id *>(id)->port); }
 
-int rdma_resolve_addr(rdma_cm_id *id, sockaddr *, sockaddr *to, int) {
+int rdma_resolve_addr(rdma_cm_id *id, sockaddr *from, sockaddr *to, int) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail()) return -1;
+  if (from != nullptr && from->sa_family != to->sa_family) {
+    errno = EINVAL;
+    return -1;
+  }
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
   static_cast<Id *>(id)->port = port_of(to);
-  post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_RESOLVED);
+  if (is_on_fabric(to)) post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_RESOLVED);
+  else post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_ERROR, -ETIMEDOUT);
   return 0;
 }
 int rdma_resolve_route(rdma_cm_id *id, int) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   if (lacks_device(id) || should_fail()) return -1;
+  routed_traffic_class = static_cast<Id *>(id)->traffic_class;
   post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ROUTE_RESOLVED);
   return 0;
 }
-int rdma_set_option(rdma_cm_id *, int, int, void *, size_t) { return 0; }
+int rdma_set_option(rdma_cm_id *id, int level, int name, void *value, size_t bytes) {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  if (level != RDMA_OPTION_ID || bytes != 1) abort_with("unknown option");
+  if (name == RDMA_OPTION_ID_TOS)
+    static_cast<Id *>(id)->traffic_class = *static_cast<uint8_t *>(value);
+  return 0;
+}
 
 int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *attributes) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   static uint32_t next_qp_number = 1;
   if (lacks_device(id) || should_fail(ENOMEM)) return -1;
+  if (id->verbs != domain->context) abort_with("queue pair created on another device");
+  // Broadcom's provider does not set errno.
+  if (is_host("broadcom") && attributes->cap.max_inline_data > 96) return -1;
+  if (is_missing("queue pairs", EOPNOTSUPP)) return -1;
+  const size_t pinned_bytes = try_pin(queue_pair_bytes(attributes->cap));
+  if (pinned_bytes == 0) return -1;
   auto *pair = track(new Pair{});
+  pair->pinned_bytes = pinned_bytes;
   pair->context = id->verbs;
   pair->pd = domain;
   pair->send_cq = pair->recv_cq = attributes->send_cq;
@@ -209,6 +245,7 @@ void rdma_destroy_qp(rdma_cm_id *id) {
   if (pair->other != nullptr) pair->other->other = nullptr;
   pairs.erase(std::find(pairs.begin(), pairs.end(), pair));
   id->qp = nullptr;
+  pinned_total -= pair->pinned_bytes;
   destroy(pair);
 }
 int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
@@ -217,13 +254,15 @@ int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
   auto *id = static_cast<Id *>(base);
   if (parameters->private_data_len > 56) abort_with("connect private data exceeds 56 bytes");
   const auto position = listeners.find(id->port);
-  if (position == listeners.end() || position->second == nullptr) {
+  if (position == listeners.end() || position->second == nullptr ||
+      !static_cast<Device *>(position->second->verbs)->has_address) {
     post_event(id, RDMA_CM_EVENT_REJECTED, 8);  // IB_CM_REJ_INVALID_SERVICE_ID
     return 0;
   }
   Id *inbound = new_id(position->second->channel, position->second->context);
   inbound->gets_events = false;
-  inbound->verbs = open_device();
+  inbound->verbs = position->second->verbs;
+  static_cast<Device *>(inbound->verbs)->users += 1;
   auto *from = reinterpret_cast<sockaddr_in *>(&inbound->route.addr.dst_addr);
   from->sin_family = AF_INET;
   from->sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -307,6 +346,24 @@ void fake_remove_device() {
 void fake_return_device() {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   is_unplugged = false;
+}
+/** Moves all addresses to another device. Linux reports this only if a bond has failed over. */
+void fake_move_address(bool is_bond) {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  Device *previous = current_device;
+  current_device = nullptr;
+  previous->has_address = false;
+  for (Id *id : ids) {
+    if (id->verbs != previous) continue;
+    id->other = nullptr;
+    if (is_bond && id->gets_events) post_event(id, RDMA_CM_EVENT_ADDR_CHANGE);
+    if (id->qp != nullptr) static_cast<Pair *>(id->qp)->flush(IBV_WC_RETRY_EXC_ERR);
+  }
+  free_if_unused(previous);
+}
+int fake_traffic_class() {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  return routed_traffic_class;
 }
 
 }  // extern "C"

@@ -1,7 +1,8 @@
 // An in-process fake of libibverbs and librdmacm, for machines without an RDMA device. It models
 // the behavior that exposes bugs: a thread reads send buffers asynchronously, receiver-not-ready
 // errors are counted, queues have exactly the requested size, and destroying an object that is in
-// use aborts. Tests can make any call fail, and can remove and restore the device.
+// use aborts. Tests can make any call, completion queue or device fail, can remove and restore the
+// device, and can move its address to another device.
 #include <arpa/inet.h>
 #include <infiniband/verbs.h>
 #include <rdma/rdma_cma.h>
@@ -22,6 +23,8 @@
 #undef ibv_reg_mr
 #undef ibv_query_port
 
+#include "fake-memory.h"
+
 namespace {
 
 // Never destroyed, because the device thread runs until the process exits.
@@ -31,6 +34,7 @@ std::condition_variable &work_posted = *new std::condition_variable;
 int calls_until_failure = 0;
 int live_objects = 0;
 int receivers_not_ready = 0;
+bool is_fork_protected = false;
 
 bool should_fail(int error = EIO) {
   if (calls_until_failure == 0 || --calls_until_failure > 0) return false;
@@ -38,13 +42,15 @@ bool should_fail(int error = EIO) {
   return true;
 }
 
-/**
- * Whether to simulate a host that lacks `prerequisite`, as requested by the environment variable
- * RSL_FAKE_VERBS. If so, also sets errno.
- */
+/** Whether the environment variable RSL_FAKE_VERBS selects this kind of host. */
+bool is_host(const char *kind) {
+  const char *selected = std::getenv("RSL_FAKE_VERBS");
+  return selected != nullptr && std::strcmp(selected, kind) == 0;
+}
+
+/** Whether to simulate a host that lacks `prerequisite`. If so, also sets errno. */
 bool is_missing(const char *prerequisite, int error) {
-  const char *missing = std::getenv("RSL_FAKE_VERBS");
-  if (missing == nullptr || std::strcmp(missing, prerequisite) != 0) return false;
+  if (!is_host(prerequisite)) return false;
   errno = error;
   return true;
 }
@@ -68,8 +74,13 @@ struct Queue : ibv_cq {
   std::deque<ibv_wc> done;
   bool armed = false;
   int unacknowledged = 0;
+  size_t pinned_bytes = 0;
+  /** A queue in error drops its completions. With `fails_poll`, polling it also fails. */
+  bool is_in_error = false;
+  bool fails_poll = false;
 
   void push(const ibv_wc &entry) {
+    if (is_in_error) return;
     if (static_cast<int>(done.size()) >= cqe) abort_with("completion queue overrun");
     done.push_back(entry);
     if (!armed) return;
@@ -81,6 +92,10 @@ struct Queue : ibv_cq {
 // A completion channel. This fake supports only one queue for each channel.
 struct CompletionChannel : ibv_comp_channel {
   Queue *queue = nullptr;
+};
+
+struct Region : ibv_mr {
+  size_t pinned_bytes = 0;
 };
 
 struct Send {
@@ -95,6 +110,7 @@ struct Receive {
 
 struct Pair : ibv_qp {
   ibv_qp_cap cap = {};
+  size_t pinned_bytes = 0;
   Pair *other = nullptr;
   bool broken = false;
   /** The device was removed, so posted requests never complete. */
@@ -161,6 +177,7 @@ struct Pair : ibv_qp {
 };
 
 std::vector<Pair *> pairs;
+std::vector<Queue *> live_queues;
 
 /** The device thread. */
 void run_device() {
@@ -182,7 +199,8 @@ int post_send(ibv_qp *qp, ibv_send_wr *work, ibv_send_wr **bad_work) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &pair = *static_cast<Pair *>(qp);
   *bad_work = work;
-  if (should_fail(ENOMEM)) return ENOMEM;
+  // As in the providers, the error is the result, and errno holds something else.
+  if (should_fail(EAGAIN) || is_missing("sends", EAGAIN)) return ENOMEM;
   if (pair.occupied.size() >= pair.cap.max_send_wr) abort_with("send queue overrun");
   Send send = {*work, *work->sg_list, {}};
   if ((work->send_flags & IBV_SEND_INLINE) != 0) {
@@ -201,7 +219,7 @@ int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **bad_work) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &pair = *static_cast<Pair *>(qp);
   *bad_work = work;
-  if (should_fail(ENOMEM)) return ENOMEM;
+  if (should_fail(EAGAIN)) return ENOMEM;
   if (pair.receives.size() >= pair.cap.max_recv_wr) abort_with("receive queue overrun");
   if (pair.broken) pair.complete(work->wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_RECV, 0);
   else pair.receives.push_back({work->wr_id, *work->sg_list});
@@ -212,6 +230,7 @@ int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **bad_work) {
 int poll_queue(ibv_cq *cq, int count_max, ibv_wc *entries) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &queue = *static_cast<Queue *>(cq);
+  if (queue.fails_poll) return -EINVAL;
   int count = 0;
   for (; count < count_max && !queue.done.empty(); count++) {
     entries[count] = queue.done.front();
@@ -274,7 +293,46 @@ int fake_receivers_not_ready() {
   return receivers_not_ready;
 }
 
-int ibv_fork_init() { return 0; }
+/** Breaks all completion queues, which report it in an event or else when they are polled. */
+void fake_fail_queues(bool has_event) {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  for (Queue *queue : live_queues) {
+    queue->is_in_error = true;
+    queue->fails_poll = !has_event;
+    if (has_event) post_async_event(queue->context, IBV_EVENT_CQ_ERR, queue);
+    else signal_once(queue->channel->fd);
+  }
+}
+/** Breaks all completion queues, and reports one failure of the device. */
+void fake_fail_device() {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  for (Queue *queue : live_queues) queue->is_in_error = true;
+  post_async_event(current_device, IBV_EVENT_DEVICE_FATAL, nullptr);
+}
+
+int ibv_get_async_event(ibv_context *context, ibv_async_event *event) {
+  while (take_signal(context->async_fd)) {
+    std::lock_guard<std::mutex> lock(fabric_mutex);
+    auto &waiting = static_cast<Device *>(context)->async_events;
+    // Skip stale signals. Destroying a queue removes its events but does not reset the eventfd.
+    if (waiting.empty()) continue;
+    *event = waiting.front();
+    waiting.pop_front();
+    if (event->element.cq != nullptr) static_cast<Queue *>(event->element.cq)->unacknowledged += 1;
+    return 0;
+  }
+  return -1;
+}
+void ibv_ack_async_event(ibv_async_event *event) {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  if (event->element.cq != nullptr) static_cast<Queue *>(event->element.cq)->unacknowledged -= 1;
+}
+
+int ibv_fork_init() {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  is_fork_protected = true;
+  return 0;
+}
 
 ibv_pd *ibv_alloc_pd(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
@@ -292,15 +350,21 @@ ibv_mr *ibv_reg_mr(ibv_pd *domain, void *memory, size_t length, int access) {
   if (access != IBV_ACCESS_LOCAL_WRITE) abort_with("memory registered with remote access");
   if (is_removed(domain->context) || should_fail(ENOMEM) || is_missing("memory", ENOMEM))
     return nullptr;
-  auto *region = track(new ibv_mr{});
+  if (!is_fork_protected) abort_with("memory registered before ibv_fork_init, which would fail");
+  const size_t pinned_bytes = try_pin(length);
+  if (pinned_bytes == 0) return nullptr;
+  auto *region = track(new Region{});
+  region->pinned_bytes = pinned_bytes;
   region->context = domain->context;
   region->pd = domain;
   region->addr = memory;
   region->length = length;
   return region;
 }
-int ibv_dereg_mr(ibv_mr *region) {
+int ibv_dereg_mr(ibv_mr *base) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
+  auto *region = static_cast<Region *>(base);
+  pinned_total -= region->pinned_bytes;
   return destroy_on(region->context, region);
 }
 ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
@@ -326,7 +390,10 @@ int ibv_destroy_comp_channel(ibv_comp_channel *base) {
 ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channel *channel, int) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
   if (is_removed(context) || should_fail()) return nullptr;
-  auto *queue = track(new Queue{});
+  const size_t pinned_bytes = try_pin(completion_queue_bytes(entries));
+  if (pinned_bytes == 0) return nullptr;
+  auto *queue = live_queues.emplace_back(track(new Queue{}));
+  queue->pinned_bytes = pinned_bytes;
   queue->context = context;
   queue->channel = channel;
   queue->cqe = entries;
@@ -341,6 +408,11 @@ int ibv_destroy_cq(ibv_cq *cq) {
   for (Pair *pair : pairs)
     if (pair->send_cq == cq) abort_with("completion queue destroyed before its queue pairs");
   if (!is_removed(cq->context)) cq->channel->refcnt -= 1;
+  pinned_total -= queue->pinned_bytes;
+  live_queues.erase(std::find(live_queues.begin(), live_queues.end(), queue));
+  auto &events = static_cast<Device *>(cq->context)->async_events;
+  const auto is_own = [cq](const ibv_async_event &event) { return event.element.cq == cq; };
+  events.erase(std::remove_if(events.begin(), events.end(), is_own), events.end());
   return destroy_on(cq->context, queue);
 }
 int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) {
@@ -361,12 +433,13 @@ const char *ibv_wc_status_str(ibv_wc_status) { return "a status"; }
 int ibv_query_device(ibv_context *, ibv_device_attr *attributes) {
   *attributes = {};
   attributes->max_cqe = 32'767;
-  attributes->phys_port_cnt = 1;
+  attributes->phys_port_cnt = is_host("cable in second port") ? 2 : 1;
   return 0;
 }
-int ibv_query_port(ibv_context *, uint8_t, _compat_ibv_port_attr *base) {
+int ibv_query_port(ibv_context *, uint8_t number, _compat_ibv_port_attr *base) {
   auto *attributes = reinterpret_cast<ibv_port_attr *>(base);
-  attributes->state = is_missing("cable", 0) ? IBV_PORT_DOWN : IBV_PORT_ACTIVE;
+  const bool is_down = is_host("cable") || (is_host("cable in second port") && number == 1);
+  attributes->state = is_down ? IBV_PORT_DOWN : IBV_PORT_ACTIVE;
   attributes->link_layer = IBV_LINK_LAYER_ETHERNET;
   attributes->gid_tbl_len = 4;
   return 0;
@@ -377,18 +450,20 @@ int ibv_query_gid(ibv_context *, uint8_t, int position, ibv_gid *entry) {
   return inet_pton(AF_INET6, table[position], entry->raw) == 1 ? 0 : -1;
 }
 ibv_device **ibv_get_device_list(int *count) {
-  static ibv_device only = {};
-  static ibv_device *all[] = {&only, nullptr}, *none[] = {nullptr};
   if (is_missing("uverbs", ENOSYS)) return nullptr;
-  const bool is_none = is_missing("device", 0) || is_unplugged;
-  *count = is_none ? 0 : 1;
-  return is_none ? none : all;
-}
-void ibv_free_device_list(ibv_device **) {}
-const char *ibv_get_device_name(ibv_device *) { return "fake0"; }
-ibv_context *ibv_open_device(ibv_device *) {
   std::lock_guard<std::mutex> lock(fabric_mutex);
-  return is_missing("permission", EACCES) ? nullptr : open_device();
+  auto **list = new ibv_device *[3]{};
+  *count = 0;
+  if (is_host("forbidden second device")) list[(*count)++] = &forbidden_model;
+  if (!is_host("device") && !is_unplugged) list[(*count)++] = selected_model();
+  return list;
+}
+void ibv_free_device_list(ibv_device **list) { delete[] list; }
+const char *ibv_get_device_name(ibv_device *model) { return model->name; }
+ibv_context *ibv_open_device(ibv_device *model) {
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  errno = EACCES;
+  return is_host("permission") || model == &forbidden_model ? nullptr : open_device();
 }
 int ibv_close_device(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric_mutex);

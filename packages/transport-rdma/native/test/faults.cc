@@ -60,8 +60,8 @@ int main(int, char **arguments) {
   test_stalled_receiver(folder);
   if (not_ready_count() != 0) rsl::fail_test("a message arrived with no receive slot posted");
   int failed = 0;
-  // Fail each of the first 150 calls (setup), then only every seventh (the repetitive data path).
-  for (int call = 1;; call += call < 150 ? 1 : 7) {
+  // Fail each of the first 170 calls (setup), then only every seventh (the repetitive data path).
+  for (int call = 1;; call += call < 170 ? 1 : 7) {
     fail_after(call);
     run_transfer(folder, call % 2 == 0);
     if (objects() != 0) rsl::fail_test("call " + std::to_string(call) + ": objects leaked");

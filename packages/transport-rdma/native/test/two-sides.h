@@ -112,7 +112,7 @@ struct TestSide {
     } else if (event.kind == kClosed) {
       is_closed = true;
       close_count += 1;
-    } else if (event.kind == kDeviceRemoved) {
+    } else if (event.kind == kDeviceLost) {
       removal_count += 1;
     }
   }

@@ -1,6 +1,7 @@
 /** Runs the built probe and benchmark programs on the device. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { packagePath } from '@rsl/fixtures/paths.ts';
 import type { RdmaProbeResult } from '../../src/index.ts';
@@ -39,24 +40,17 @@ async function runProbe(listen: string, prefix: readonly string[] = []): Promise
   return result;
 }
 
-/** Only checks that the benchmark works. Its numbers are meaningless under emulation. */
+/**
+ * Checks that the program for real hardware works with the locked memory that the guide names. The
+ * numbers of its benchmark are meaningless under emulation.
+ */
 export async function testBench({ host }: Device): Promise<string> {
-  const program = packagePath('@rsl/bench', 'dist/production/main.js');
-  const transportArgs = ['--transport', 'rdma', '--rdma-address', host, '--store', 'memory'];
-  const shortRunArgs = [
-    '--in-flight',
-    '8',
-    '--warm-up',
-    '0',
-    '--seconds',
-    '2',
-    '--runs',
-    '1',
-    '--json',
-  ];
-  const { stdout } = await run(process.execPath, [program, ...transportArgs, ...shortRunArgs]);
+  const program = join(dirname(process.argv[1] ?? ''), 'own-device.js');
+  const shortRun = ['--in-flight', '8', '--warm-up', '0', '--seconds', '2', '--runs', '1'];
+  const [command, ...args] = [...memlockLimitPrefix(64 * MiB), process.execPath, program, host];
+  const { stdout } = await run(command, [...args, ...shortRun, '--json']);
   const lastLine = stdout.trim().split('\n').at(-1) ?? '';
   const { commandsPerSecond } = JSON.parse(lastLine) as { commandsPerSecond: number };
   assert.ok(commandsPerSecond > 0);
-  return 'three replicas executed commands and ended in the same state';
+  return 'the conformance suite passed, and three replicas executed commands';
 }

@@ -30,6 +30,7 @@ const embedServerManifest: typeof embedLua = {
 export default defineConfig({
   entry: {
     guest: 'test/guest/main.ts',
+    'own-device': 'test/guest/own-device.ts',
     servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
     // The file log loads this from the directory of its own bundle.

@@ -1,4 +1,4 @@
-/** Removing and restoring the device under a running transport, with the fake verbs. */
+/** Losing and regaining the device under a running transport, with the fake verbs. */
 import { beforeEach, expect, test } from 'vitest';
 import { type FakeDevice, loadFakeDevice, buildFakeVerbs } from '../fake-verbs.ts';
 import { TestPeer, sharedKey, type TestOptions } from '../test-peer.ts';
@@ -55,6 +55,43 @@ test('peers go down once when the device is removed, and come up when it returns
       expect(peer.counter('deviceRemovals')).toBe(round);
       expect(peer.counter('deviceReturns')).toBe(round);
     }
+  }
+});
+
+test.each([
+  ['a bond fails over', 'failOverBond', 'the address has moved to another device'],
+  ['the address moves without an event', 'moveAddress', 'the address has moved to another device'],
+  ['a completion queue fails', 'failQueues', 'the device or its completion queue has failed'],
+  ['polling fails', 'failPolling', 'the device or its completion queue has failed'],
+  ['the device fails', 'fail', 'the device or its completion queue has failed'],
+] as const)('peers reconnect after %s', async (_, fault, reason) => {
+  const [peer1, peer2] = await openConnectedPair();
+  peer1.send(2, 200);
+  peer2.send(1, 200);
+  device[fault]();
+  // Both transports share the device's events, so one of them reads those of the other.
+  await until('both listen again', () => opened.every((peer) => peer.counter('deviceReturns') > 0));
+  await until('both peers are up again', () => peer1.isConnectedTo(2) && peer2.isConnectedTo(1));
+  peer1.send(2, 1);
+  peer2.send(1, 1);
+  await until(
+    'the last frames have arrived',
+    () => peer1.hasReceivedLastFrom(peer2) && peer2.hasReceivedLastFrom(peer1),
+  );
+  for (const side of [peer1, peer2]) {
+    side.assertReceivedInOrder();
+    const losses = side.peer.logLines.filter(({ message }) => message.startsWith('lost the RDMA'));
+    expect(losses.map(({ fields }) => fields['reason'])).toEqual([reason]);
+    expect(side.peer.counter('deviceRemovals')).toBe(1);
+  }
+});
+
+test('connections get the traffic class, or else the default of the port', async () => {
+  for (const trafficClass of [106, 0, undefined]) {
+    options = { ...options, trafficClass } as TestOptions;
+    await openConnectedPair();
+    expect(device.trafficClass()).toBe(trafficClass ?? -1);
+    await Promise.all(opened.splice(0).map((peer) => peer.close()));
   }
 });
 

@@ -29,7 +29,10 @@ test('reports each missing prerequisite with its fix, as opening a transport doe
     ['rdma_ucm', 'no-kernel-module', /modprobe -a ib_uverbs rdma_ucm/],
     ['device', 'no-device', /rdma link add/],
     ['permission', 'no-permission', /read and write \/dev\/infiniband/],
-    ['memory', 'locked-memory', /^7766016 bytes .*ulimit -l/],
+    ['memory', 'locked-memory', /^6193152 bytes .*ulimit -l/],
+    ['queue pairs', 'device-failed', /^creating queue pair 1: Operation not supported; .*dmesg/],
+    ['iwarp', 'unsupported-device', /^siw0 is an iWARP device; use an InfiniBand or RoCE/],
+    ['efa', 'unsupported-device', /^efa_0 is a device without reliable connections, such as EFA/],
   ] as const) {
     vi.stubEnv('RSL_FAKE_VERBS', missingPart);
     const result = probeRdma(withInternalOptions({ libraryFolder }));
@@ -51,6 +54,30 @@ test('reports that no port is active', () => {
     ok: false,
     code: 'no-active-port',
   });
+});
+
+const probeListener = (options: object = {}) =>
+  probeRdma(withInternalOptions({ libraryFolder, listen: '127.0.0.1:7001', ...options }));
+
+test('refuses a listener whose own port is down, although another port is active', () => {
+  vi.stubEnv('RSL_FAKE_VERBS', 'cable in second port');
+  const message = expect.stringMatching(/^port 1 of fake0 is not active; connect a cable/);
+  expect(probeListener()).toEqual({ ok: false, code: 'no-active-port', message });
+});
+
+test('skips a device that it cannot open, but names it if the address is not found', () => {
+  vi.stubEnv('RSL_FAKE_VERBS', 'forbidden second device');
+  expect(probeListener()).toMatchObject({ ok: true, devices: [{ name: 'fake0' }] });
+  const message = expect.stringContaining('opening fake1: Permission denied');
+  expect(probeListener({ listen: '10.9.0.1:1' })).toMatchObject({ code: 'wrong-address', message });
+});
+
+test.each([4_096, 65_536])('the defaults fit in 8 MiB with pages of %i bytes', (pageBytes) => {
+  vi.stubEnv('RSL_FAKE_LOCKED_BYTES', `${8 * 2 ** 20}`);
+  vi.stubEnv('RSL_FAKE_PAGE_BYTES', `${pageBytes}`);
+  expect(probeListener()).toMatchObject({ ok: true });
+  // The buffers of this many lanes fit, but their queues do not.
+  expect(probeListener({ lanesMax: 31 })).toMatchObject({ code: 'locked-memory' });
 });
 
 test('reports an address that belongs to no device, and missing libraries', () => {

@@ -52,6 +52,7 @@ test('validates options, and requires a shared key unless allowUnauthenticated i
   expect(createWith({ sharedKey, listen: '0.0.0.0:7001' })).toThrow(invalid('listen'));
   expect(createWith({ sharedKey, listen: 'db1:7001' })).toThrow(invalid('listen'));
   expect(createWith({ sharedKey, lanesMax: 1 })).toThrow(invalid('lanesMax'));
+  expect(createWith({ sharedKey, trafficClass: 256 })).toThrow(invalid('trafficClass'));
 });
 
 test('reports a port in use as RSL_LISTEN_FAILED rather than as a device problem', async () => {
