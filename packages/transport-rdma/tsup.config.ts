@@ -8,4 +8,6 @@ const entry = {
   'probe-command': 'src/probe-command.ts',
 };
 
-export default defineConfig(createBuildConfig({ entry }));
+const assets = { 'contracts.h': '../addon/src/contracts.h' };
+
+export default defineConfig(createBuildConfig({ entry, assets }));

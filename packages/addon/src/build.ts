@@ -6,7 +6,7 @@ import { compile } from './compile.ts';
 import { checkIsLinux } from './index.ts';
 import { type NativePackage, resolveNativePackage } from './native-package.ts';
 
-export { type CompileOptions, compile } from './compile.ts';
+export { type CompileOptions, compile, contractsHeader, includeFlag } from './compile.ts';
 export { checkedFileOf, type NativePackage, readNativePackage } from './native-package.ts';
 
 /**
@@ -57,6 +57,8 @@ export function addonFlags({ folder }: Pick<NativePackage, 'folder'>): readonly 
     '-DNAPI_CPP_EXCEPTIONS',
     // Report missing symbols when the addon is loaded rather than on first call.
     '-Wl,-z,now',
+    // Stay loaded when a worker thread exits, because a signal handler may point into the addon.
+    '-Wl,-z,nodelete',
     '-s',
     // Keep the build machine's paths out of the binary.
     `-ffile-prefix-map=${folder}=.`,

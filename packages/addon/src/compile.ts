@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { RslError } from '@rsl/core';
 
 /** Describes one compiler invocation. */
@@ -19,8 +20,15 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/**
+ * The path of the header that all addons share. A package's build copies the header next to the
+ * bundle of this module, so that the addon can also be compiled from the package's tarball.
+ */
+export const contractsHeader = fileURLToPath(new URL('contracts.h', import.meta.url));
+
 /** `-march` is left out, so that the binary runs on any CPU of the same architecture. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
+export const includeFlag = `-I${path.dirname(contractsHeader)}`;
 
 /**
  * Runs the C++ compiler given by `$CXX`, or g++ by default.
@@ -33,7 +41,7 @@ export function compile({ sources, output, flags = [], headers = {} }: CompileOp
   mkdirSync(path.dirname(output), { recursive: true });
   const { error, status, stderr } = spawnSync(
     compiler,
-    [...compilerArgs, ...baseFlags, ...sources, '-o', tempFile, ...flags],
+    [...compilerArgs, ...baseFlags, includeFlag, ...sources, '-o', tempFile, ...flags],
     // The output is searched for missing headers below, so it must be in English.
     { encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' } },
   );

@@ -1,4 +1,5 @@
 /** Tests building and loading native addons, and the errors for each way that can fail. */
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -18,6 +19,14 @@ test('loads the addon that is built before the tests run', () => {
   expect(sum(Uint8Array.of(1, 2, 3))).toBe(6);
   // A C++ exception becomes a JavaScript error instead of aborting the process.
   expect(() => sum(new Uint8Array())).toThrow(new RangeError('expected at least one byte'));
+});
+
+test('the addon stays loaded after the only thread that used it has exited', () => {
+  const { file } = readNativePackage(path.resolve(import.meta.dirname, '..'));
+  const code = `new worker_threads.Worker('require(process.env.ADDON)', { eval: true })
+    .on('exit', () => console.log(fs.readFileSync('/proc/self/maps', 'utf8')))`;
+  const env = { ...process.env, ADDON: file };
+  expect(execFileSync(process.execPath, ['-e', code], { env, encoding: 'utf8' })).toContain(file);
 });
 
 test('loads the addon on several worker threads', async () => {

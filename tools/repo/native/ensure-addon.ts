@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type NativePackage, addonFlags, buildAddon, readNativePackage } from '@rsl/addon/build';
-import { checkedFileOf } from '@rsl/addon/build';
+import { checkedFileOf, contractsHeader } from '@rsl/addon/build';
 import { isRslError } from '@rsl/core';
 
 /** In CI, an addon that cannot be built is a failure and not a reason to skip. */
@@ -49,6 +49,7 @@ const digestFileOf = (file: string): string => `${file}.sources`;
 function hashSources(addon: NativePackage): string {
   const hash = createHash('sha256');
   hash.update(JSON.stringify([process.env['CXX'], addonFlags(addon)]));
+  hash.update(readFileSync(contractsHeader));
   const native = path.join(addon.folder, 'native');
   const files = readdirSync(native, { recursive: true, encoding: 'utf8' }).toSorted();
   for (const name of files.filter((file) => /\.(cc|h)$/.test(file))) {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
-import { compile } from '@rsl/addon/build';
+import { compile, includeFlag } from '@rsl/addon/build';
 import { generateLayoutHeader } from '../layout-header.ts';
 import { type Edit, mutants } from './mutants.ts';
 
@@ -76,6 +76,7 @@ async function fuzz(folder: string): Promise<keyof typeof counts> {
     await run('clang++', [
       ...flags,
       strict,
+      includeFlag,
       join(packageFolder, 'test/crash-model/fuzz.cc'),
       '-o',
       program,
