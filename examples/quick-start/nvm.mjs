@@ -1,5 +1,5 @@
 // A local node with a log for persistent memory. The log mode shows whether the file is on real
-// persistent memory or falls back to msync.
+// persistent memory or falls back to fdatasync.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { nvmLog } from '@rsl/log-nvm';

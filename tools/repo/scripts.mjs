@@ -89,7 +89,19 @@ const checks = {
     description: 'the NVM log survives a crash at every point of a model of persistent memory',
     steps: (args) => [onSources('packages/log-nvm/test/crash-model/main.ts', ...args)],
   },
+  'nvm-device': {
+    description: 'the conformance suite and the benchmark run on persistent memory; takes a folder',
+    steps: checkNvmDevice,
+  },
 };
+
+function checkNvmDevice([folder, ...benchArgs]) {
+  if (folder === undefined || folder.startsWith('-'))
+    throw new UsageError('usage: npm run check -- nvm-device FOLDER [options of rsl-bench]');
+  const suite = exec('vitest', 'run', 'packages/log-nvm/test/integration/conformance.test.ts');
+  const env = { RSL_TIER: 'integration', RSL_REQUIRE_ALL: '1', RSL_NVM_DIRECTORY: folder };
+  return [buildCode, { ...suite, env }, bench(['--log', `nvm:${folder}`, ...benchArgs]).at(-1)];
+}
 
 function check([name = '', ...args]) {
   if (Object.hasOwn(checks, name)) return checks[name].steps(args);

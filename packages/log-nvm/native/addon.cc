@@ -5,7 +5,6 @@
 #include <memory>
 #include <vector>
 
-#include "guard.h"
 #include "log.h"
 #include "mapping.h"
 
@@ -25,14 +24,6 @@ const char* nameOf(Status status) {
     case Status::corrupt: return "corrupt";
   }
   return "";
-}
-
-/** Runs `run`, which writes to the mapped file. Returns `truncated` if a write raises SIGBUS. */
-template <class Run>
-Status guarded(Run run) {
-  Status status = Status::truncated;
-  auto store = [&] { status = run(); };
-  return rsl::Guard::tryRun(store) ? status : Status::truncated;
 }
 
 std::uint64_t toUint64(const Napi::Value& value) {
@@ -67,10 +58,12 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     return DefineClass(
         env, "NativeLog",
         {InstanceMethod<&NativeLog::create>("create"), InstanceMethod<&NativeLog::open>("open"),
+         InstanceMethod<&NativeLog::raiseVersion>("raiseVersion"),
          InstanceMethod<&NativeLog::readState>("readState"),
          InstanceMethod<&NativeLog::readRetainedArea>("readRetainedArea"),
          InstanceMethod<&NativeLog::commit>("commit"), InstanceMethod<&NativeLog::scan>("scan"),
          InstanceMethod<&NativeLog::read>("read"), InstanceMethod<&NativeLog::close>("close"),
+         InstanceAccessor<&NativeLog::clearedPages>("clearedPages"),
          InstanceAccessor<&NativeLog::flushInstruction>("flushInstruction"),
          InstanceAccessor<&NativeLog::pmemUnavailableReason>("pmemUnavailableReason")});
   }
@@ -103,14 +96,11 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     const std::uint64_t id = info[0].As<Napi::BigInt>().Uint64Value(&isLossless);
     const std::uint64_t ringBytes = toUint64(info[1]), retainedBytes = toUint64(info[2]);
     const std::uint64_t position = toUint64(info[3]);
-    auto& log = this->log();
-    return toValue(guarded([&] { return log.create(id, ringBytes, retainedBytes, position); }));
+    return toValue(log().create(id, ringBytes, retainedBytes, position));
   }
 
-  Napi::Value open(const Napi::CallbackInfo&) {
-    auto& log = this->log();
-    return toValue(guarded([&] { return log.open(); }));
-  }
+  Napi::Value open(const Napi::CallbackInfo&) { return toValue(log().open()); }
+  Napi::Value raiseVersion(const Napi::CallbackInfo&) { return toValue(log().raiseVersion()); }
 
   Napi::Value readState(const Napi::CallbackInfo& info) {
     const rsl::Header& header = log().current();
@@ -147,7 +137,9 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     // `run` must not throw, because it may run on another thread. Its references stay valid,
     // because the caller waits for the commit before calling `close`.
     const auto run = [&log = log(), &mapping = *mapping_, change] {
-      return mapping.isIntact() ? guarded([&] { return log.commit(change); }) : Status::truncated;
+      if (!mapping.isIntact()) return Status::truncated;
+      const Status status = log.commit(change);
+      return status == Status::failed && mapping.isTruncated() ? Status::truncated : status;
     };
     if (info[6].IsUndefined()) return toValue(run());
     (new CommitWorker(info[6].As<Napi::Function>(), Value(), info[0], info[4], run))->Queue();
@@ -192,6 +184,10 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   void close(const Napi::CallbackInfo&) {
     log_.reset();
     mapping_.reset();
+  }
+
+  Napi::Value clearedPages(const Napi::CallbackInfo& info) {
+    return Napi::Number::New(info.Env(), mapping().clearedPages());
   }
 
   Napi::Value flushInstruction(const Napi::CallbackInfo& info) {

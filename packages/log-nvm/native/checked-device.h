@@ -33,7 +33,7 @@ class CheckedDevice {
     active_ = PlacedHeader{index == 0 ? layout::header0At : layout::header1At, header};
   }
 
-  void store(std::uint64_t at, const void* from, std::uint64_t length) {
+  bool store(std::uint64_t at, const void* from, std::uint64_t length) {
     RSL_CONTRACT(at % 8 == 0 && length % 8 == 0,
                  "nvm-write-1: a store consists of aligned 8-byte words");
     RSL_CONTRACT(!hasFailed_, "nvm-write-2: nothing is stored after a fence has failed");
@@ -46,8 +46,10 @@ class CheckedDevice {
     if (isCommitWord(at)) std::memcpy(&words_[at], from, sizeof(std::uint64_t));
     for (auto line = lineOf(at); line < at + length; line += layout::lineBytes)
       pending_[line] = Line::stored;
-    device_.store(at, from, length);
+    return device_.store(at, from, length);
   }
+
+  void clearPage(std::uint64_t at) { device_.clearPage(at); }
 
   void flush(std::uint64_t at, std::uint64_t length) {
     const auto end = pending_.lower_bound(at + length);

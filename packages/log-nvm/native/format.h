@@ -23,7 +23,7 @@ std::uint64_t checksumOf(const Part& part, std::uint64_t seed) {
   return Crc64::of(&part, sizeof part - 8, seed);
 }
 
-/** The log's immutable parameters, stored twice. */
+/** The log's parameters, stored twice. Only the version ever changes. */
 struct Superblock {
   std::uint64_t magic;
   std::uint64_t version;
@@ -35,15 +35,21 @@ struct Superblock {
   std::uint64_t checksum;
 
   static Superblock of(std::uint64_t id, std::uint64_t ringBytes, std::uint64_t retainedBytes) {
-    Superblock block{layout::magic, layout::formatVersion, id, ringBytes, retainedBytes, {}, 0};
+    const Superblock block{layout::magic, 0, id, ringBytes, retainedBytes, {}, 0};
+    return block.withVersion(layout::initialVersion);
+  }
+
+  Superblock withVersion(std::uint64_t newVersion) const {
+    Superblock block = *this;
+    block.version = newVersion;
     block.checksum = checksumOf(block, 0);
     return block;
   }
 
   bool verifies() const {
     constexpr std::uint64_t bytesMax = std::uint64_t{1} << 52;
-    return magic == layout::magic && version == layout::formatVersion &&
-           checksum == checksumOf(*this, 0) && ringBytes > 0 &&
+    return magic == layout::magic && version >= layout::initialVersion &&
+           version <= layout::formatVersion && checksum == checksumOf(*this, 0) && ringBytes > 0 &&
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && retainedBytes < bytesMax;
   }
 

@@ -3,7 +3,8 @@
 #include <cstdint>
 
 namespace rsl::layout {
-constexpr std::uint64_t formatVersion = 1;
+constexpr std::uint64_t formatVersion = 2;
+constexpr std::uint64_t initialVersion = 1;
 constexpr std::uint64_t magic = 0x474f4c564e4c5352;
 constexpr std::uint64_t superblockAAt = 0;
 constexpr std::uint64_t commitWordAAt = 4096;

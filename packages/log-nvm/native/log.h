@@ -26,7 +26,7 @@ enum class Status {
   full,
   /** Invalid arguments: a position moves backwards or a length is wrong. Nothing was stored. */
   refused,
-  /** A fence failed. Only reopening the log can show whether the commit is durable. */
+  /** A write failed. Only reopening the log can show whether the commit is durable. */
   failed,
   /** Neither superblock is valid. */
   noLog,
@@ -54,7 +54,8 @@ struct Change {
  * `Device` must provide:
  *   bytes()                 the size
  *   load(at, to, length)    copies out; returns false if the range is unreadable
- *   store(at, from, length) writes whole 8-byte words, each of them crash-atomic
+ *   store(at, from, length) writes whole 8-byte words, each crash-atomic; false if it fails
+ *   clearPage(at)           tries to replace an unreadable page with zeros
  *   flush(at, length)       makes the range durable by the next fence
  *   fence()                 returns false if durability is not guaranteed
  *
@@ -80,10 +81,10 @@ class Log {
     current_.seal(id);
     write(headerAt(0), &current_, sizeof current_);
     writeCommitWords(current_);
-    if (!device_.fence()) return fail();
+    if (!fence()) return fail();
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
     RSL_IF_CONTRACTS(device_.protect(superblock_, current_, active_));
-    return device_.fence() ? succeed() : fail();
+    return fence() ? succeed() : fail();
   }
 
   Status open() {
@@ -95,8 +96,14 @@ class Log {
     // they select. A killed process may have stored the words without flushing them. The header
     // itself is already durable.
     writeCommitWords(current_);
-    for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
-    return device_.fence() ? succeed() : fail();
+    return rewriteSuperblocks();
+  }
+
+  /** Raises the format version of an open log to the newest. */
+  Status raiseVersion() {
+    if (superblock_.version == layout::formatVersion) return Status::ok;
+    superblock_ = superblock_.withVersion(layout::formatVersion);
+    return rewriteSuperblocks();
   }
 
   /** Applies `change` atomically and durably. Uses two fences, regardless of the size. */
@@ -118,9 +125,9 @@ class Log {
     writeRing(current_.tail, change.records, change.recordsBytes);
     write(headerAt(1 - active_), &next, sizeof next);
     // The header and everything it refers to must be durable before a commit word selects it.
-    if (!device_.fence()) return fail();
+    if (!fence()) return fail();
     writeCommitWords(next);
-    if (!device_.fence()) return fail();
+    if (!fence()) return fail();
     current_ = next;
     sequence_ = next.sequence;
     active_ = 1 - active_;
@@ -168,7 +175,18 @@ class Log {
     return Status::failed;
   }
 
+  bool fence() { return !failed_ && device_.fence(); }
+
   // --- Opening
+
+  /** Writes one copy at a time, because a crash can tear a copy whose version changes. */
+  Status rewriteSuperblocks() {
+    for (const auto at : superblocksAt) {
+      write(at, &superblock_, sizeof superblock_);
+      if (!fence()) return fail();
+    }
+    return succeed();
+  }
 
   Status readSuperblock() {
     Superblock copies[2];
@@ -183,8 +201,11 @@ class Log {
       valid[i] = isLoaded && copies[i].verifies();
     }
     if (!valid[0] && !valid[1]) return Status::noLog;
-    superblock_ = copies[valid[0] ? 0 : 1];
-    if (valid[0] && valid[1] && !(copies[0] == copies[1])) return Status::corrupt;
+    superblock_ = copies[!valid[0] || (valid[1] && copies[1].version > copies[0].version) ? 1 : 0];
+    for (int i = 0; i < 2; i++) {
+      if (valid[i] && !(copies[i].withVersion(superblock_.version) == superblock_))
+        return Status::corrupt;
+    }
     return superblock_.fileBytes() <= device_.bytes() ? Status::ok : Status::truncated;
   }
 
@@ -203,8 +224,12 @@ class Log {
     for (int i = 0; i < 2; i++) {
       Header& header = headers[i];
       valid[i] = device_.load(headerAt(i), &header, sizeof header) && verifies(header);
-      device_.load(commitWordsAt[i], &words[i], sizeof words[i]);
+      if (!device_.load(commitWordsAt[i], &words[i], sizeof words[i])) words[i] = 0;
     }
+    // If a word's page is bad or was just cleared, the other word decides. Even the older header is
+    // then safe, because a commit succeeds only once both words are durable.
+    for (int i = 0; i < 2; i++)
+      if (words[i] == 0) words[i] = words[1 - i];
     const auto selects = [&](int word, int i) {
       return valid[i] && words[word] == headers[i].commitWord(superblock_.id);
     };
@@ -254,8 +279,21 @@ class Log {
   }
 
   void write(std::uint64_t at, const void* from, std::uint64_t length) {
-    device_.store(at, from, length);
+    if (!device_.store(at, from, length)) storeOnBadPages(at, from, length);
     device_.flush(at, length);
+  }
+
+  /**
+   * Replaces the unreadable pages in a range, and repeats a failed store. Any records on such a
+   * page are already lost, and their checksums still show that.
+   */
+  void storeOnBadPages(std::uint64_t at, const void* from, std::uint64_t length) {
+    std::uint8_t contents[layout::blockBytes];
+    for (auto page = at - at % sizeof contents; page < at + length; page += sizeof contents) {
+      const auto bytes = std::min<std::uint64_t>(sizeof contents, device_.bytes() - page);
+      if (!device_.load(page, contents, bytes)) device_.clearPage(page);
+    }
+    if (!device_.store(at, from, length)) failed_ = true;
   }
 
   // --- The ring

@@ -7,11 +7,11 @@ import type { NativeLog, NativeStatus } from './native-log.ts';
 /** This error is fatal: the log stops instead of retrying the commit. */
 export function commitFailedError(path: string, status: NativeStatus): RslError {
   const problems: Partial<Record<NativeStatus, string>> = {
-    truncated: 'the file was deleted or truncated while in use, or has a bad page',
+    truncated: 'the file was deleted or truncated while in use',
     failed: 'the device failed to persist a commit',
   };
   const problem = problems[status] ?? `a commit was rejected (${status})`;
-  // On a copy-on-write volume, an overwrite needs space, and its failure looks like a bad page.
+  // On a copy-on-write volume, an overwrite needs space, and so fails if the disk is full.
   const advice =
     'the log has stopped; free up space if the disk is full, else repair it; then restart';
   return new RslError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
@@ -44,15 +44,23 @@ export function openOrThrow(path: string, log: NativeLog): void {
 }
 
 export function openFailedError(path: string, status: NativeStatus): RslError {
+  if (status === 'failed') return commitFailedError(path, status);
   const problems: Partial<Record<NativeStatus, string>> = {
     noLog:
-      'not an @rsl/log-nvm file, or both of its superblocks are corrupt; if another program owns ' +
-      'the file, pass the path of a new one',
+      'not an @rsl/log-nvm file, or both of its superblocks are corrupt or unreadable; if ' +
+      'another program owns the file, pass the path of a new one',
     truncated: 'the file is shorter than its superblock specifies',
-    corrupt: "the log's superblocks or headers are corrupt",
-    failed: 'the device failed to persist a write while the log was being opened',
+    corrupt: "the log's superblocks or headers are corrupt or unreadable",
   };
   return new CorruptionError(path, 0, problems[status] ?? status);
+}
+
+export function unsafeShutdownError(path: string, modules: readonly string[]): RslError {
+  const problem = `an unsafe shutdown of the memory (${modules.join(', ')}) may have lost votes`;
+  const advice =
+    'the group has no majority without this member, so keep the log and use `rsl recover`; see ' +
+    'docs/guide/backup.md';
+  return new RslError('RSL_LOG_UNSYNCED', `${path}: ${problem}; ${advice}`);
 }
 
 export const noPersistentMemoryError = (path: string, reason: string): RslError =>

@@ -5,6 +5,7 @@ import { byteViewOf, fieldsOf, type FileId, isNatural, isStoreId } from '@rsl/st
 import { parseJson, parseVoteBounds } from '@rsl/storage';
 import { parseSuccessor, type Successor } from '@rsl/storage/inspect';
 import { readMetadataRecords } from './record.ts';
+import type { ShutdownCounts } from './shutdown-counts.ts';
 
 /**
  * Notes where the log ends. If records before that point go missing, the marker reveals the loss
@@ -49,6 +50,8 @@ export interface NvmIdentity {
   readonly lostTail?: VoteBounds | undefined;
   /** The new group, if disaster recovery replaced this group. The log then cannot be opened. */
   readonly successor?: Successor;
+  /** The memory's unsafe shutdown counts when the log was last opened. Needs format version 2. */
+  readonly shutdownCounts?: ShutdownCounts | undefined;
 }
 
 export const createIdentity = (
@@ -92,6 +95,7 @@ const optionalFieldParsers = {
   gaps: parseGaps,
   lostTail: parseVoteBounds,
   successor: parseSuccessor,
+  shutdownCounts: parseShutdownCounts,
 } satisfies { [Name in keyof NvmIdentity]?: (value: unknown) => NvmIdentity[Name] };
 
 function parseFileId(value: unknown): FileId | undefined {
@@ -117,6 +121,12 @@ function parseGaps(value: unknown): Gap[] | undefined {
     gaps.push({ from, to, records });
   }
   return gaps;
+}
+
+function parseShutdownCounts(value: unknown): ShutdownCounts | undefined {
+  const counts = Object.values(fieldsOf(value));
+  const isValid = !Array.isArray(value) && counts.length > 0 && counts.every(isNatural);
+  return isValid ? (value as ShutdownCounts) : undefined;
 }
 
 const isEncodedRecords = (value: unknown): value is string =>

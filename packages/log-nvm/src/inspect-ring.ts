@@ -10,6 +10,7 @@ import { type MetadataArea, readMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';
 import { ballotOf, isSlotRecord, type RecordHeader, readRecord, storedValueOf } from './record.ts';
 import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
+import { findChangedModules } from './shutdown-counts.ts';
 import { fileIdOfPath } from './temp-file.ts';
 
 export async function inspectRing(
@@ -126,14 +127,14 @@ class RingInspector {
   }
 
   #toReport(tail: number): LogReport {
-    const { group, replica, store, successor } = this.#metadata.identity;
+    const { group, replica, store, successor, shutdownCounts } = this.#metadata.identity;
     const [file, offset] = [this.#path, this.#unreadableFrom];
     const problem = `the log has lost its tail: it was durable through position ${tail}`;
     const tailDamage = offset === undefined ? [] : [{ file, offset, problem, isAtTail: true }];
     return {
       directory: file,
       usedBy: undefined,
-      mayHaveLostWrites: false,
+      mayHaveLostWrites: findChangedModules(shutdownCounts, '/sys').length > 0,
       identity: { format: 1, group, replica, store, formerly: [], ...(successor && { successor }) },
       isShared: false,
       segments: [],

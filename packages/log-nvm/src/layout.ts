@@ -3,7 +3,9 @@
  * Names ending in `At` are byte offsets. See docs/reference/nvm-format.md.
  */
 export const layout = {
-  formatVersion: 1,
+  formatVersion: 2,
+  /** A log keeps this version until it records an unsafe shutdown count. */
+  initialVersion: 1,
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 

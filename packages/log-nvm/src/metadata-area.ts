@@ -51,6 +51,8 @@ export function writeMetadataArea(
   { identity, records }: MetadataArea,
   { head, firstSlot }: Pick<CommittedState, 'head' | 'firstSlot'>,
 ): void {
+  const raised = identity.shutdownCounts === undefined ? 'ok' : log.raiseVersion();
+  if (raised !== 'ok') throw openFailedError(path, raised);
   const area = encodeMetadataArea(identity, records);
   const noRecords = new Uint8Array(0);
   const status = log.commit(noRecords, noRecords.length, head, firstSlot, area, area.length);
@@ -60,7 +62,8 @@ export function writeMetadataArea(
 export function readMetadataArea(log: NativeLog, path: string): MetadataArea {
   const bytes = log.readRetainedArea();
   const area = bytes && decodeMetadataArea(bytes);
-  if (area === undefined) throw new CorruptionError(path, 0, 'the metadata area is corrupt');
+  if (area === undefined)
+    throw new CorruptionError(path, 0, 'the metadata area is corrupt or unreadable');
   return area;
 }
 

@@ -21,6 +21,8 @@ export interface NativeLog {
   /** Formats an empty log that starts at `position`. */
   create(id: bigint, ringBytes: number, metadataBytes: number, position: number): NativeStatus;
   open(): NativeStatus;
+  /** Durably raises the format version to the newest, unless the log already has that version. */
+  raiseVersion(): NativeStatus;
   /** Returns the log's bounds as of the last commit. After `newer`, only the version is valid. */
   readState(): CommittedState & { readonly formatVersion: number };
   /** Returns the metadata area, or undefined if it is corrupt. */
@@ -48,6 +50,8 @@ export interface NativeLog {
   /** Copies the value of the record at `position`. Returns false if the record is corrupt. */
   read(position: number, tail: number, into: Uint8Array): boolean;
   close(): void;
+  /** How many bad pages writes have replaced since the file was opened. */
+  readonly clearedPages: number;
   /** The CPU's cache-line flush instruction, or empty if the file is not on persistent memory. */
   readonly flushInstruction: '' | 'clflush' | 'clflushopt' | 'clwb';
   /** Why the file is not mapped as persistent memory. Meaningless if it is. */

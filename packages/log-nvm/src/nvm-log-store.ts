@@ -30,6 +30,8 @@ export class NvmLogStore implements LogStore {
   readonly #mode: string;
   #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
+  #reportedPages = 0;
+  #lostThrough: Slot = 0;
 
   private constructor(
     path: string,
@@ -56,11 +58,29 @@ export class NvmLogStore implements LogStore {
   ): Promise<NvmLogStore> {
     const opened = await openLog(path, options, context, openNative);
     const log = new NvmLogStore(path, options, context, opened);
-    const usesMsync = opened.native.flushInstruction === '';
-    if (usesMsync) {
-      context.logger.warn({ path, mode: log.#mode }, 'no persistent memory; using slower msync');
-    }
+    if (opened.native.flushInstruction === '')
+      context.logger.warn(
+        { path, mode: log.#mode },
+        'no persistent memory; using slower fdatasync',
+      );
+    log.#reportClearedPages();
     return log;
+  }
+
+  /** A bad page that an append has replaced may also have held earlier records. */
+  pollLostThrough(): Slot {
+    if (this.#closing === undefined && this.#native.clearedPages > this.#reportedPages) {
+      this.#lostThrough = this.#state.acceptor.lastSlot;
+      this.#reportClearedPages();
+    }
+    return this.#lostThrough;
+  }
+
+  #reportClearedPages(): void {
+    const pages = this.#native.clearedPages - this.#reportedPages;
+    if (pages === 0) return;
+    this.#reportedPages += pages;
+    this.#context.logger.warn({ path: this.#path, pages }, 'replaced bad pages; check the device');
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
@@ -175,14 +195,17 @@ export class NvmLogStore implements LogStore {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#committer.close().then(() => this.#native.close());
+    this.#closing ??= this.#committer.close().then(() => {
+      this.#reportClearedPages();
+      this.#native.close();
+    });
     return this.#closing;
   }
 }
 
 function describeMode(native: NativeLog, isPmemAssumed: boolean): string {
   const { flushInstruction: flush, pmemUnavailableReason: reason } = native;
-  if (flush === '') return `nvm, msync: not on persistent memory (${reason})`;
+  if (flush === '') return `nvm, fdatasync: not on persistent memory (${reason})`;
   return isPmemAssumed ? `nvm, pmem assumed, ${flush}` : `nvm, pmem, ${flush}`;
 }
 

@@ -18,7 +18,7 @@ export interface NvmLogArguments {
  * Returns a factory for a log in the file `path`, whose directory must exist. Throws
  * `RSL_INVALID_OPTION` if an argument is invalid. The factory's `open` creates the file if
  * necessary, and can reject with `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT`,
- * `RSL_INCOMPATIBLE` or `RSL_DEVICE_UNAVAILABLE`.
+ * `RSL_LOG_UNSYNCED`, `RSL_INCOMPATIBLE` or `RSL_DEVICE_UNAVAILABLE`.
  */
 export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(path, options);

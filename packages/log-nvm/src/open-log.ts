@@ -1,7 +1,9 @@
 /** Opens or creates a log in non-volatile memory (NVM). An unreadable log is never replaced. */
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 import { CorruptionError, InvalidOptionError, RslError } from '@rsl/core';
 import { copiedLogError, type OpenContext } from '@rsl/core/protocol';
+import { syncDirectory, syncFile } from '@rsl/platform';
 import { compareFileIds, type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import { checkAccess } from '@rsl/storage/data-files';
 import { abandonedStoreError } from '@rsl/storage/inspect';
@@ -16,6 +18,7 @@ import type { NativeLog } from './native-log.ts';
 import { defaultOptions, type ResolvedOptions } from './options.ts';
 import { readRing, type RingState } from './ring-state.ts';
 import { readChunks } from './scan.ts';
+import { checkShutdownCounts } from './unsafe-shutdown.ts';
 
 export type NativeLogFactory = (path: string, assumePersistent: boolean) => NativeLog;
 
@@ -50,11 +53,13 @@ export async function openLog(
     const native = newLog ?? openFile(path);
     try {
       openOrThrow(path, native);
-      return {
-        native,
-        created: newLog !== undefined,
-        ...(await recoverState(path, native, options, context)),
-      };
+      const { state, copyStatus } = await recoverState(path, native, options, context);
+      checkShutdownCounts({ path, native, state }, options.sysfs, context);
+      // A commit makes only its own writes durable, and the process that copied or renamed the file
+      // may not have synced it. The sync also lets the recorded counts survive an unsafe shutdown.
+      await syncFile(path);
+      await syncDirectory(dirname(fs.realpathSync(path)));
+      return { native, created: newLog !== undefined, state, copyStatus };
     } catch (error) {
       native.close();
       throw error;

@@ -13,7 +13,7 @@ export interface NvmLogOptions {
   readonly bytes?: number;
   /**
    * If true, opening fails with `RSL_DEVICE_UNAVAILABLE` unless the file is on persistent memory.
-   * If false (the default), a file on other storage is made durable with msync.
+   * If false (the default), a file on other storage is made durable with fdatasync.
    */
   readonly requirePmem?: boolean;
   /**
@@ -35,6 +35,8 @@ const internalOptions = {
    * then loses acknowledged writes.
    */
   assumePmem: false,
+  /** Where Linux describes the devices. Tests pass another folder. */
+  sysfs: '/sys',
 };
 
 export type ResolvedOptions = Required<NvmLogOptions> & typeof internalOptions;

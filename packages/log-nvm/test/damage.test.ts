@@ -1,14 +1,21 @@
 /** Tests how an NVM log handles corrupt values, record headers and metadata. */
-import { expect, test } from 'vitest';
+import { silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
+import { expect, test, vi } from 'vitest';
 import { layout } from '../src/layout.ts';
+import { openNativeLog } from '../src/native-log.ts';
+import { NvmLogStore } from '../src/nvm-log-store.ts';
+import { resolveOptions } from '../src/options.ts';
 import {
   append,
+  createContext,
   flipBit,
   MiB,
   openLog,
   recoverRecords,
   ringAt,
   createTempFilePath,
+  testOptions,
   vote,
 } from './fixture.ts';
 
@@ -74,6 +81,25 @@ test('rejects a log with a corrupt record header', async () => {
     code: 'RSL_LOG_CORRUPT',
     offset: voteBytes,
   });
+});
+
+test('warns of a replaced page, and requests a snapshot of the slots that it may hold', async () => {
+  const file = await createClosedLog(3);
+  const [native, warn] = [openNativeLog(file, true), vi.fn()];
+  const context = createContext({ logger: { ...silentLogger, warn } });
+  const log = await NvmLogStore.open(
+    file,
+    resolveOptions(file, withInternalOptions({ ...testOptions })),
+    context,
+    () => native,
+  );
+  expect(log.pollLostThrough()).toBe(0);
+  Object.defineProperty(native, 'clearedPages', { value: 1 });
+  expect(log.pollLostThrough()).toBe(3);
+  await append(log, [vote(4, 3)]);
+  expect(log.pollLostThrough()).toBe(3);
+  await log.close();
+  expect(warn.mock.calls.filter(([, text]) => /bad pages/.test(text))).toHaveLength(1);
 });
 
 test('repairs one corrupt copy of the superblock or the commit word on open', async () => {

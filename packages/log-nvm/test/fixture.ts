@@ -18,9 +18,10 @@ afterAll(() => {
   for (const directory of directories) fs.rmSync(directory, { recursive: true, force: true });
 });
 
-/** Returns a path in a new directory, on tmpfs if available. It is deleted after the tests. */
-export function createTempFilePath(): string {
-  const root = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
+const memoryFolder = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
+
+/** Returns a path in a new directory, by default on tmpfs. It is deleted after the tests. */
+export function createTempFilePath(root = memoryFolder): string {
   const directory = fs.mkdtempSync(path.join(root, 'rsl-nvm-'));
   directories.push(directory);
   return path.join(directory, 'log');

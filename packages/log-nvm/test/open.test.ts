@@ -1,7 +1,8 @@
 /** Tests the checks made when an NVM log is created or opened. */
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 import { defaultLimits } from '@rsl/core';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { nvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import {
@@ -15,9 +16,9 @@ import {
   vote,
 } from './fixture.ts';
 
-test('reports the commit mode, and the reason for falling back to msync', async () => {
+test('reports the commit mode, and the reason for falling back to fdatasync', async () => {
   const log = await openLog(createTempFilePath(), { bytes: MiB });
-  expect(log.info().mode).toMatch(/^nvm, msync: not on persistent memory \(.+\)$/);
+  expect(log.info().mode).toMatch(/^nvm, fdatasync: not on persistent memory \(.+\)$/);
   await log.close();
   const assumed = await openLog(createTempFilePath());
   expect(assumed.info().mode).toMatch(/^nvm, pmem assumed, cl(wb|flush(opt)?)$/);
@@ -124,6 +125,20 @@ test('reports a copy until it is opened with moved: true (S2a)', async () => {
     expect(reopened.info().copyStatus).toBe(copied);
     await reopened.close();
   }
+});
+
+test('syncs the file and its directory, which a killed process may have left unsynced', async () => {
+  const file = createTempFilePath();
+  await (await openLog(file)).close();
+  const synced: string[] = [];
+  const { open } = fs.promises;
+  const spy = vi.spyOn(fs.promises, 'open').mockImplementation(async (path, flags) => {
+    const handle = await open(path, flags);
+    return Object.assign(handle, { sync: async () => void synced.push(String(path)) });
+  });
+  onTestFinished(() => spy.mockRestore());
+  await (await openLog(file)).close();
+  expect(synced).toEqual([file, fs.realpathSync(dirname(file))]);
 });
 
 test('refuses a file in memory unless it is allowed', async ({ skip }) => {

@@ -11,7 +11,7 @@ import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { ServerProcess, createGroup, createServers, fetchInfo } from '../../cluster/servers.ts';
-import { type FileSystem, isFileSystem, mountNvdimm } from './mount.ts';
+import { type FileSystem, isFileSystem, mountNvdimm, provideShutdownCount } from './mount.ts';
 
 const { values } = parseArgs({
   options: {
@@ -49,6 +49,7 @@ async function main(fileSystem: FileSystem): Promise<void> {
   const probe = execFileSync(values.granularity, [`${mountPoint}/granularity`]);
   print(`memory ${probe.toString().trim()}`);
 
+  provideShutdownCount();
   const servers = createNvmServers(mountPoint);
   for (const server of servers) server.start();
   if (values.acknowledged === undefined) await createGroup(servers);
@@ -60,6 +61,9 @@ async function main(fileSystem: FileSystem): Promise<void> {
 
   const modes = await Promise.all(clients.map(async (client) => (await fetchInfo(client)).logMode));
   print(`logs ${JSON.stringify([...new Set(modes)])}`);
+  // A log has format 2 only if it has found the module under its file, and recorded the count.
+  const version = execFileSync('od', ['-An', '-j8', '-N1', '-tu1', `${mountPoint}/1.log`]);
+  print(`format ${version.toString().trim()}`);
   if (values.acknowledged !== undefined) await checkAcknowledgedKeys(clients, values.acknowledged);
   if (values.last) process.exit(0);
   print('load');

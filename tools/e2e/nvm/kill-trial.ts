@@ -30,6 +30,7 @@ export interface KillTrialResult {
 const expectedLines = [
   'memory {"mapSync":true,"granularity":"cache line"}',
   'logs ["nvm, pmem, clwb"]',
+  'format 2',
 ] as const;
 const killedExitCode = 137;
 const contractExitCode = 127;

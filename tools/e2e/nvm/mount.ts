@@ -1,6 +1,6 @@
 /** Formats and mounts the NVDIMM with DAX, which bypasses the page cache. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const device = '/dev/pmem0';
 
@@ -16,6 +16,15 @@ export type FileSystem = keyof typeof mkfsCommands;
 
 export function isFileSystem(name: string): name is FileSystem {
   return Object.hasOwn(mkfsCommands, name);
+}
+
+/** Gives the NVDIMM an unsafe shutdown count, which QEMU does not emulate. */
+export function provideShutdownCount(): void {
+  const folder = '/sys/bus/nd/devices/nmem0/nfit';
+  const id = readFileSync(`${folder}/id`);
+  execFileSync('mount', ['-t', 'tmpfs', 'none', folder]);
+  writeFileSync(`${folder}/id`, id);
+  writeFileSync(`${folder}/dirty_shutdown`, '0\n');
 }
 
 /** Mounts the NVDIMM, formatting it first if `isNew` is true. */

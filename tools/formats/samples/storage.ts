@@ -144,6 +144,7 @@ function nvmLogSamples(): Samples {
     ...samplesOf('NVM layout', mapValues(layout, String)),
     ...samplesOf('NVM log', {
       identity: encodeIdentity({ ...ids, origin: fileId, end, ...losses, successor }),
+      'identity with counts': encodeIdentity({ ...ids, origin: fileId, shutdownCounts: { a: 3 } }),
       ...mapValues(logRecords, encodeNvmRecord),
     }),
   };

@@ -57,22 +57,24 @@ export const fingerprintOf = (folder: string): string[] =>
     return `${path} ${createHash('sha1').update(bytes).digest('hex')}`;
   });
 
-export const refusalText = (format: string): RegExp =>
+export const refusalText = (format: string, supported = 1): RegExp =>
   new RegExp(
-    `has ${format} version 2, but this version of RSL supports only up to version 1; use the`,
+    `has ${format} version ${supported + 1}, but this version of RSL supports only up to ` +
+      `version ${supported}; use the`,
   );
 
-/** Expects each operation to refuse version 2 of `format`, and to change nothing in `folder`. */
+/** Expects each operation to refuse a newer `format`, and to change nothing in `folder`. */
 export async function expectRefusals(
   folder: string,
   format: string,
   operations: Readonly<Record<string, () => unknown>>,
+  supported = 1,
 ): Promise<void> {
   const before = fingerprintOf(folder);
   for (const [name, operation] of Object.entries(operations)) {
     await expect((async () => operation())(), name).rejects.toMatchObject({
       code: 'RSL_INCOMPATIBLE',
-      message: expect.stringMatching(refusalText(format)),
+      message: expect.stringMatching(refusalText(format, supported)),
     });
   }
   expect(fingerprintOf(folder)).toEqual(before);

@@ -41,6 +41,7 @@ const fullIdentity: NvmIdentity = {
   positionAtIdChange: 256,
   decidedAtIdChange: 1,
   lostTail: votes,
+  shutdownCounts: { '8089-a2-1837-00000bb3': 2 },
   successor,
   end: { position: 512, votes, records: restored },
   gaps: [{ from: 128, to: 256, records: restored }],

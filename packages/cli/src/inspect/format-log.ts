@@ -36,7 +36,7 @@ function* formatIdentity(report: LogReport): Generator<string> {
     }
   }
   if (mayHaveLostWrites) {
-    yield 'some writes were never synced: votes may be missing, so the log cannot be opened';
+    yield 'some writes were never synced: votes may be missing, so the replica cannot vote with it';
   }
   if (usedBy !== undefined) yield formatInUseWarning(usedBy);
 }

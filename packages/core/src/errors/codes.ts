@@ -226,8 +226,8 @@ const descriptions = {
   RSL_LOG_UNSYNCED: {
     outcome: 'none',
     meaning:
-      'The log was written without fsync and the machine has since rebooted, so the replica may ' +
-      'have lost promises and votes.',
+      'The machine went down before the log was synced, or its persistent memory had an unsafe ' +
+      'shutdown, so the replica may have lost promises and votes.',
     action:
       'Keep the data directory. If a majority of the voters runs without this replica, start it ' +
       'with a new one, and `renew` it. Otherwise use `rsl recover`; see docs/guide/backup.md.',

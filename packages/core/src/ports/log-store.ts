@@ -170,8 +170,8 @@ export interface LogStore {
    */
   leaveSpaceForSnapshots?(volume: string, bytes: number): void;
   /**
-   * Returns the last slot that is known to be lost because another program has deleted a file, or
-   * 0, and starts another check in the background. The replica calls it about once a second, and
+   * Returns the last slot that may be lost because a file was deleted or a page went bad, or 0,
+   * and starts another check in the background. The replica calls it about once a second, and
    * saves a snapshot that covers the slot. A log that cannot open even then may omit it.
    */
   pollLostThrough?(): Slot;

@@ -22,9 +22,11 @@ struct Memory {
     std::memcpy(to, data.data() + at, length);
     return true;
   }
-  void store(std::uint64_t at, const void* from, std::uint64_t length) {
+  bool store(std::uint64_t at, const void* from, std::uint64_t length) {
     std::memcpy(data.data() + at, from, length);
+    return true;
   }
+  void clearPage(std::uint64_t) {}
   void flush(std::uint64_t, std::uint64_t) {}
   bool fence() { return canFence; }
 };
@@ -52,6 +54,7 @@ int main() {
   expect(rsl::Log<Memory>(memory).create(1, ringBytes, retainedBytes), Status::ok);
   rsl::Log<Memory> log(memory);
   expect(log.open(), Status::ok);
+  expect(log.raiseVersion(), Status::ok);
   for (int i = 0; i < 4; i++) expect(append(log, 0), Status::ok);
   for (int i = 0; i < 12; i++) expect(append(log, 1), Status::ok);
   expect(append(log, 0), Status::ok);

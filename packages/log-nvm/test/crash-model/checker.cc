@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "bad-pages.h"
 #include "faults.h"
 #include "world.h"
 
@@ -37,12 +38,14 @@ int main(int argc, char** argv) {
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
   CrashCounts memory, disk;
   FaultCounts faults;
-  // Every round runs all three checks, so a bug that only the last one detects is found early.
+  // Every round runs all the checks, so a bug that only the last one detects is found early.
   for (std::uint64_t round = 0; round < rounds; round += 1) {
     runSeeds(first, round, 10, "persistent memory",
              [&](std::uint64_t seed) { CrashSimulation<8>(seed, memory).run(60); });
     runSeeds(first, round, 15, "sectors",
              [&](std::uint64_t seed) { CrashSimulation<512>(seed, disk).run(60); });
+    runSeeds(first, round, 1, "bad pages",
+             [&](std::uint64_t seed) { BadPageInjector(seed, faults).run(); });
     runSeeds(first, round, 1, "faults", [&](std::uint64_t seed) {
       FaultInjector(seed, faults).run(20'000);
       if (faults.undetected > 0)
@@ -55,4 +58,7 @@ int main(int argc, char** argv) {
   std::cout << "faults: " << faults.faults << " injected, " << faults.refused
             << " rejected on open, " << faults.lostValues << " reported as lost values, "
             << faults.harmless << " harmless, 0 undetected" << std::endl;
+  std::cout << "bad pages: " << faults.badPages << " injected, 0 violations" << std::endl;
+  std::cout << "unsafe shutdowns: " << faults.unsafeShutdowns << " injected, " << faults.rolledBack
+            << " rolled the log back, 0 violations" << std::endl;
 }

@@ -9,19 +9,37 @@
 
 struct FaultCounts {
   std::uint64_t faults = 0, refused = 0, lostValues = 0, harmless = 0, undetected = 0;
+  std::uint64_t badPages = 0, unsafeShutdowns = 0, rolledBack = 0;
 };
 
 /** A device on which every store is immediately durable. */
 struct MemoryDevice {
   std::string content;
+  /** Loads and stores fail in this range, until its page is cleared. */
+  std::uint64_t badAt = 0, badEnd = 0;
+  bool canClearPages = true;
+
+  void makeBad(std::uint64_t at, std::uint64_t length) { badAt = at, badEnd = at + length; }
+  bool isBad(std::uint64_t at, std::uint64_t length) const {
+    return std::max(at, badAt) < std::min(at + length, badEnd);
+  }
+  void clearPage(std::uint64_t at) {
+    if (!canClearPages) return;
+    const std::uint64_t length = std::min(rsl::layout::blockBytes, bytes() - at);
+    if (isBad(at, length)) badEnd = 0;
+    std::memset(content.data() + at, 0, length);
+  }
+
   std::uint64_t bytes() const { return content.size(); }
   bool load(std::uint64_t at, void* to, std::uint64_t length) const {
-    if (at + length > content.size()) return false;
+    if (at + length > content.size() || isBad(at, length)) return false;
     std::memcpy(to, content.data() + at, length);
     return true;
   }
-  void store(std::uint64_t at, const void* from, std::uint64_t length) {
+  bool store(std::uint64_t at, const void* from, std::uint64_t length) {
+    if (isBad(at, length)) return false;
     std::memcpy(content.data() + at, from, length);
+    return true;
   }
   void flush(std::uint64_t, std::uint64_t) {}
   bool fence() { return true; }
@@ -56,7 +74,11 @@ class FaultInjector {
       put(at, randomLine()), checkFault();
       for (const std::string& older : history_) put(at, older.substr(at, line)), checkFault();
       put(at, original);
+      device_.makeBad(at, line), checkFault();
+      device_.makeBad(at - at % rsl::layout::blockBytes, rsl::layout::blockBytes), checkFault();
+      device_.makeBad(0, 0);
     }
+    for (int i = 0; i < 300; i++) checkUnsafeShutdown();
     const std::string original = device_.content;
     for (int i = 0; i < multiBitFaults; i++) {
       const std::uint64_t at = random_() % (original.size() / line) * line;
@@ -129,6 +151,31 @@ class FaultInjector {
       counts_.lostValues += 1;
     else
       counts_.harmless += 1;
+  }
+
+  /**
+   * Loses any of the lines that the last two commits wrote. The log cannot always notice that, and
+   * relies on the device's count. But if it opens, it must be in the state after some commit.
+   */
+  void checkUnsafeShutdown() {
+    const std::uint64_t line = rsl::layout::lineBytes, odds = 2 + random_() % 20;
+    MemoryDevice device = device_;
+    for (std::uint64_t at = 0; at < device.bytes(); at += line) {
+      const bool isLost = random_() % (at < rsl::layout::retainedAt ? 2 : odds) == 0;
+      if (isLost) device.content.replace(at, line, history_.rbegin()[1 + random_() % 2], at, line);
+    }
+    counts_.unsafeShutdowns += 1;
+    const Recovery recovery = openAndRead(device);
+    if (!recovery.isOpen) return;
+    for (int age = 0; age < 3; age++) {
+      MemoryDevice earlier{history_.rbegin()[age]};
+      const State state = openAndRead(earlier).state;
+      if (state.head != recovery.state.head || state.tail != recovery.state.tail) continue;
+      if (!(openAndRead(device, &state).state == state)) continue;
+      if (age > 0) counts_.rolledBack += 1;
+      return;
+    }
+    throw Violation("an unsafe shutdown leaves a mix of commits");
   }
 
   std::mt19937_64 random_;

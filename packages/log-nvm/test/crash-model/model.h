@@ -7,6 +7,7 @@
 #include <cstring>
 #include <functional>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "../../native/layout.h"
@@ -21,10 +22,25 @@ class Model {
   /** Called after each store, flush and fence, which are the possible crash points. */
   std::function<void()> onCrashPoint = [] {};
 
+  /** The offset of a page on which loads and stores fail until it is cleared. */
+  std::optional<std::uint64_t> badPage;
+
   std::uint64_t bytes() const { return durable_.size() * unitBytes; }
+
+  bool isBad(std::uint64_t at, std::uint64_t length) const {
+    return badPage && at < *badPage + rsl::layout::blockBytes && *badPage < at + length;
+  }
+
+  void clearPage(std::uint64_t at) {
+    if (badPage == at) badPage.reset();
+    for (auto i = at / unitBytes; i < (at + rsl::layout::blockBytes) / unitBytes; i++)
+      if (i < units()) settle(i, Unit{});
+    onCrashPoint();
+  }
 
   /** Reads as a running process does: the newest version of each unit. */
   bool load(std::uint64_t at, void* to, std::uint64_t length) const {
+    if (isBad(at, length)) return false;
     forEachUnit(
         at, length, [&](std::uint64_t i, std::uint64_t from, std::uint64_t done, std::uint64_t n) {
           std::memcpy(static_cast<std::uint8_t*>(to) + done, newest(i).data() + from, n);
@@ -32,8 +48,9 @@ class Model {
     return true;
   }
 
-  void store(std::uint64_t at, const void* from, std::uint64_t length) {
+  bool store(std::uint64_t at, const void* from, std::uint64_t length) {
     if (at % 8 != 0 || length % 8 != 0) throw "a store must consist of whole words";
+    if (isBad(at, length)) return false;
     forEachUnit(
         at, length, [&](std::uint64_t i, std::uint64_t to, std::uint64_t done, std::uint64_t n) {
           Unit next = newest(i);
@@ -41,6 +58,7 @@ class Model {
           pending_[i].versions.push_back(next);
         });
     onCrashPoint();
+    return true;
   }
 
   /** Flushes whole cache lines. Later stores to them need another flush. */
@@ -142,6 +160,7 @@ class Image {
   std::uint64_t bytes() const { return model_.bytes(); }
 
   bool load(std::uint64_t at, void* to, std::uint64_t length) {
+    if (isBad(at, length)) return false;
     const auto next = chosen_.lower_bound(at / unitBytes);
     const bool isChosen = next != chosen_.end() && next->first * unitBytes < at + length;
     if (const std::uint8_t* settled = isChosen ? nullptr : model_.settled(at, length)) {
@@ -155,19 +174,28 @@ class Image {
     return true;
   }
 
-  void store(std::uint64_t at, const void* from, std::uint64_t length) {
+  bool store(std::uint64_t at, const void* from, std::uint64_t length) {
+    if (isBad(at, length)) return false;
     Model<unitBytes>::forEachUnit(
         at, length, [&](std::uint64_t i, std::uint64_t to, std::uint64_t done, std::uint64_t n) {
           Unit next = chosen(i);
           std::memcpy(next.data() + to, static_cast<const std::uint8_t*>(from) + done, n);
           chosen_[i] = next;
         });
+    return true;
   }
+
+  /** Recovery overwrites all that it later reads from the page, so zeros are not needed. */
+  void clearPage(std::uint64_t) { isCleared_ = true; }
 
   void flush(std::uint64_t, std::uint64_t) {}
   bool fence() { return true; }
 
  private:
+  bool isBad(std::uint64_t at, std::uint64_t length) const {
+    return !isCleared_ && model_.isBad(at, length);
+  }
+
   const Unit& chosen(std::uint64_t i) {
     const auto known = chosen_.find(i);
     if (known != chosen_.end()) return known->second;
@@ -180,5 +208,6 @@ class Image {
   const Model<unitBytes>& model_;
   std::vector<Choice>& choices_;
   std::size_t next_ = 0;
+  bool isCleared_ = false;
   std::map<std::uint64_t, Unit> chosen_;
 };

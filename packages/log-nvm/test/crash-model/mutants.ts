@@ -3,7 +3,7 @@
 /** Replaces text that must occur exactly once in a file of `packages/log-nvm/native`. */
 export type Edit = readonly [file: 'log.h' | 'format.h', from: string, to: string];
 
-const fenceAndCommit = '    if (!device_.fence()) return fail();\n    writeCommitWords(next);';
+const fenceAndCommit = '    if (!fence()) return fail();\n    writeCommitWords(next);';
 const headerWrite = '    write(headerAt(1 - active_), &next, sizeof next);\n';
 const ringWrite = '      write(at, records + done, n);';
 
@@ -12,7 +12,7 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
   'no fence after the commit word': [
     [
       'log.h',
-      'writeCommitWords(next);\n    if (!device_.fence()) return fail();',
+      'writeCommitWords(next);\n    if (!fence()) return fail();',
       'writeCommitWords(next);',
     ],
   ],
@@ -41,7 +41,7 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
     [
       'log.h',
       fenceAndCommit,
-      `    if (!device_.fence()) return fail();\n${headerWrite}    writeCommitWords(next);`,
+      `    if (!fence()) return fail();\n${headerWrite}    writeCommitWords(next);`,
     ],
   ],
   'the header is overwritten in place': [
@@ -64,7 +64,7 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
     ],
   ],
   'open does not rewrite the commit words': [
-    ['log.h', '    writeCommitWords(current_);\n    for', '    for'],
+    ['log.h', '    writeCommitWords(current_);\n    return', '    return'],
   ],
   'a single commit word is trusted': [
     [
@@ -105,6 +105,19 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
       'log.h',
       'return Crc64::of(to, current_.retainedLength, superblock_.id) == current_.retainedChecksum;',
       'return true;',
+    ],
+  ],
+  'a bad page is not cleared': [['log.h', ' device_.clearPage(page);', ' {}']],
+  'the neighbor of a bad page is cleared too': [
+    ['log.h', 'if (!device_.load(page, contents, bytes)) ', ''],
+  ],
+  'a failed store to a bad page is ignored': [['log.h', 'length)) failed_ = true;', 'length)) {}']],
+  'a commit word on a bad page has no spare': [['log.h', 'words[i] = words[1 - i];', '{}']],
+  'both superblocks are rewritten at once': [
+    [
+      'log.h',
+      '      if (!fence()) return fail();\n    }\n',
+      '    }\n    if (!fence()) return fail();\n',
     ],
   ],
 };

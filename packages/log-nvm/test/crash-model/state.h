@@ -1,6 +1,7 @@
 // The observable state of a log, and functions that read it back.
 #pragma once
 #include <cstdint>
+#include <random>
 #include <stdexcept>
 #include <string>
 
@@ -24,6 +25,19 @@ struct State {
            retained == other.retained && records == other.records;
   }
 };
+
+inline void addRandomRecord(std::string& records, std::mt19937_64& random, std::uint64_t length,
+                            std::uint64_t kind) {
+  std::string value(length, 0);
+  for (char& byte : value) byte = static_cast<char>(random());
+  rsl::Record record{};
+  record.kind = static_cast<std::uint8_t>(kind);
+  record.length = static_cast<std::uint32_t>(length);
+  record.checksum = rsl::Crc32::of(value.data(), length);
+  record.slot = random();
+  records.append(reinterpret_cast<const char*>(&record), sizeof record);
+  records.append(value).resize(rsl::roundUp(records.size(), sizeof record));
+}
 
 /** The result of opening a log and reading all of it. */
 struct Recovery {

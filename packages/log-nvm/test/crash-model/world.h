@@ -1,6 +1,6 @@
-// Runs random commits on a device model, with process kills and power failures. At every store,
-// flush and fence, each possible crash image is recovered. It must show the state either before or
-// after the commit in progress, and only the latter once the commit has returned.
+// Runs random commits on a device model, with process kills, power failures and bad pages. At every
+// store, flush and fence, each possible crash image is recovered. It must show the state either
+// before or after the commit in progress, and only the latter once the commit has returned.
 #pragma once
 #include <random>
 #include <string>
@@ -32,6 +32,7 @@ class CrashSimulation {
 
   void run(int steps) {
     for (int i = 0; i < steps; i++) {
+      if (randomBelow(8) == 0) makeSparePageBad();
       // Most commits complete. The rest are killed, and half of the kills are power failures.
       killCountdown_ = randomBelow(6) == 0 ? 1 + static_cast<int>(randomBelow(24)) : -1;
       try {
@@ -52,6 +53,18 @@ class CrashSimulation {
   static constexpr std::uint64_t imagesMax = 4096;
 
   std::uint64_t randomBelow(std::uint64_t limit) { return random_() % limit; }
+
+  /** Affects one page at a time, which holds one of two copies or the inactive header. */
+  void makeSparePageBad() {
+    using namespace rsl::layout;
+    if (device_.badPage) return;
+    rsl::Header first;
+    device_.load(header0At, &first, sizeof first);
+    const bool isFirstActive = std::memcmp(&first, &log_.back().current(), sizeof first) == 0;
+    const std::uint64_t pages[] = {superblockAAt, superblockBAt, commitWordAAt, commitWordBAt,
+                                   isFirstActive ? header1At : header0At};
+    device_.badPage = pages[randomBelow(std::size(pages))];
+  }
 
   void commit() {
     const State before = allowed_.front();
@@ -80,9 +93,10 @@ class CrashSimulation {
   std::string randomChange(rsl::Change& change, const State& before) {
     std::string records;
     for (std::uint64_t n = randomBelow(5); n > 0; n--)
-      addRecord(records, randomBelow(160), 1 + randomBelow(9));
+      addRandomRecord(records, random_, randomBelow(160), 1 + randomBelow(9));
     if (const std::uint64_t remainder = records.size() % batchUnit; remainder > 0) {
-      addRecord(records, batchUnit - remainder - sizeof(rsl::Record), rsl::layout::padKind);
+      const std::uint64_t length = batchUnit - remainder - sizeof(rsl::Record);
+      addRandomRecord(records, random_, length, rsl::layout::padKind);
     }
     change.records = reinterpret_cast<std::uint8_t*>(records.data());
     change.recordsBytes = records.size();
@@ -101,18 +115,6 @@ class CrashSimulation {
     return records;
   }
 
-  void addRecord(std::string& records, std::uint64_t length, std::uint64_t kind) {
-    std::string value(length, 0);
-    for (char& byte : value) byte = static_cast<char>(random_());
-    rsl::Record record{};
-    record.kind = static_cast<std::uint8_t>(kind);
-    record.length = static_cast<std::uint32_t>(length);
-    record.checksum = rsl::Crc32::of(value.data(), length);
-    record.slot = random_();
-    records.append(reinterpret_cast<const char*>(&record), sizeof record);
-    records.append(value).resize(rsl::roundUp(records.size(), sizeof record));
-  }
-
   void apply(const rsl::Change& change, std::string records, State& state) {
     auto* bytes = reinterpret_cast<std::uint8_t*>(records.data());
     for (std::uint64_t at = 0; at < records.size();) {
@@ -127,12 +129,17 @@ class CrashSimulation {
 
   /** Unflushed stores survive a process kill, but may be lost in a power failure. */
   void restart() {
-    if (randomBelow(2) == 0)
+    // A superblock changes only after a power cut. Otherwise its torn states would multiply with
+    // those of a pending header, and exceed `imagesMax`.
+    const bool hasBadSuperblock = device_.isBad(rsl::layout::superblockAAt, 1) ||
+                                  device_.isBad(rsl::layout::superblockBAt, 1);
+    const bool isPowerCut = hasBadSuperblock || randomBelow(2) == 0;
+    if (isPowerCut)
       cutPower();
     else
       counts_.kills += 1;
     for (;;) {
-      killCountdown_ = randomBelow(3) == 0 ? 1 + static_cast<int>(randomBelow(8)) : -1;
+      killCountdown_ = randomBelow(3) == 0 ? 1 + static_cast<int>(randomBelow(16)) : -1;
       try {
         log_.clear();
         log_.emplace_back(device_);
@@ -141,6 +148,8 @@ class CrashSimulation {
         check(recovery);
         // The caller acts on the recovered state, so no other state may appear afterwards.
         allowed_ = {recovery.state};
+        if (isPowerCut && randomBelow(2) == 0 && log_.back().raiseVersion() != rsl::Status::ok)
+          throw Violation("failed to raise the version");
         killCountdown_ = -1;
         atCrashPoint();
         return;

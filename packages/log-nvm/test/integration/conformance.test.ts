@@ -1,4 +1,7 @@
-/** Runs the LogStore conformance suite in both commit modes. */
+/**
+ * Runs the LogStore conformance suite in both commit modes, or else on the real persistent memory
+ * in the directory RSL_NVM_DIRECTORY.
+ */
 import { withInternalOptions } from '@rsl/core/internal';
 import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
@@ -8,16 +11,20 @@ import { NvmLogStore } from '../../src/nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from '../../src/options.ts';
 import { createContext, MiB, createTempFilePath, withCommit } from '../fixture.ts';
 
-const modes: Record<string, NvmLogOptions> = {
-  'persistent memory (assumed)': withInternalOptions({ assumePmem: true, bytes: 16 * MiB }),
-  'msync fallback': { bytes: 16 * MiB },
-};
+const directory = process.env['RSL_NVM_DIRECTORY'];
+const modes: Record<string, NvmLogOptions> =
+  directory === undefined
+    ? {
+        'persistent memory (assumed)': withInternalOptions({ assumePmem: true, bytes: 16 * MiB }),
+        'fdatasync fallback': { bytes: 16 * MiB },
+      }
+    : { 'persistent memory': { requirePmem: true, bytes: 16 * MiB } };
 
 for (const [mode, options] of Object.entries(modes)) {
   describe(mode, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
-        const file = createTempFilePath();
+        const file = createTempFilePath(directory);
         return run((owner) =>
           nvmLog(file, { ...options, allowMemoryStorage: true }).open(createContext(owner)),
         );
@@ -28,7 +35,7 @@ for (const [mode, options] of Object.entries(modes)) {
       test(name, () =>
         run(async () => {
           let isFailing = false;
-          const file = createTempFilePath();
+          const file = createTempFilePath(directory);
           const resolved = resolveOptions(file, options);
           const log = await NvmLogStore.open(
             file,
@@ -54,7 +61,7 @@ for (const [mode, options] of Object.entries(modes)) {
     for (const { name, run } of fullDiskLogCases) {
       test(name, () =>
         run(async () => {
-          const log = await nvmLog(createTempFilePath(), {
+          const log = await nvmLog(createTempFilePath(directory), {
             ...options,
             allowMemoryStorage: true,
             bytes: MiB,

@@ -22,8 +22,8 @@ const bugs: readonly NativeBug[] = [
     name: 'formatting omits its first fence',
     edit: [
       'log.h',
-      'if (!device_.fence()) return fail();\n    for',
-      'if (!BUG && !device_.fence()) return fail();\n    for',
+      'if (!fence()) return fail();\n    for',
+      'if (!BUG && !fence()) return fail();\n    for',
     ],
   },
   {
@@ -31,8 +31,8 @@ const bugs: readonly NativeBug[] = [
     name: 'the commit words are not fenced',
     edit: [
       'log.h',
-      'if (!device_.fence()) return fail();\n    current_',
-      'if (!BUG && !device_.fence()) return fail();\n    current_',
+      'if (!fence()) return fail();\n    current_',
+      'if (!BUG && !fence()) return fail();\n    current_',
     ],
   },
   {
@@ -41,7 +41,7 @@ const bugs: readonly NativeBug[] = [
     edit: [
       'log.h',
       'write(at, &word, sizeof word)',
-      'BUG && header.sequence ? device_.store(at, &word, 8) : write(at, &word, 8)',
+      'BUG && header.sequence ? void(device_.store(at, &word, 8)) : write(at, &word, 8)',
     ],
   },
   {
@@ -49,8 +49,8 @@ const bugs: readonly NativeBug[] = [
     name: 'opening does not rewrite the commit words',
     edit: [
       'log.h',
-      'writeCommitWords(current_);\n    for',
-      'if (!BUG) writeCommitWords(current_);\n    for',
+      'writeCommitWords(current_);\n    return',
+      'if (!BUG) writeCommitWords(current_);\n    return',
     ],
   },
   {
@@ -82,8 +82,8 @@ const bugs: readonly NativeBug[] = [
     name: 'no fence precedes the commit words',
     edit: [
       'log.h',
-      'if (!device_.fence()) return fail();\n    writeC',
-      'if (!BUG && !device_.fence()) return fail();\n    writeC',
+      'if (!fence()) return fail();\n    writeC',
+      'if (!BUG && !fence()) return fail();\n    writeC',
     ],
   },
   {
@@ -107,11 +107,10 @@ const bugs: readonly NativeBug[] = [
     name: 'a flush precedes its store',
     edit: [
       'log.h',
-      'device_.store(at, from, length);\n    device_.flush(at, length);',
-      'const bool isEarly = BUG && length == 192;\n' +
-        'if (isEarly) device_.flush(at, length);\n' +
-        'device_.store(at, from, length);\n' +
-        'if (!isEarly) device_.flush(at, length);',
+      'storeOnBadPages(at, from, length);\n    device_.flush(at, length);',
+      'storeOnBadPages(at, from, length);\n' +
+        'device_.flush(at, length);\n' +
+        'if (BUG && length == 192) device_.store(at, from, length);',
     ],
   },
   {

@@ -5,6 +5,7 @@ import { defineMachine, type Invocation } from '@rsl/machine';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { nvmLog, type NvmLogOptions } from '../../src/index.ts';
+import { FakeSysfs } from '../fake-sysfs.ts';
 import {
   createContext,
   flipBit,
@@ -54,8 +55,29 @@ const stop = (replicas: readonly Replica<Invocation, unknown>[]) =>
 // Under the default limits, a log must be at least 32 MiB: twice `logReserveBytes`.
 const modes: Record<string, NvmLogOptions> = {
   'persistent memory (assumed)': withInternalOptions({ assumePmem: true, bytes: 32 * MiB }),
-  'msync fallback': { bytes: 32 * MiB },
+  'fdatasync fallback': { bytes: 32 * MiB },
 };
+
+test('after an unsafe shutdown, a replica follows the group but does not vote', async () => {
+  const sysfs = new FakeSysfs();
+  const options = { assumePmem: true, bytes: 32 * MiB, sysfs: sysfs.path };
+  const cluster = new SumCluster(withInternalOptions(options));
+  const [file] = cluster.files as [string];
+  sysfs.setCount(0, 0);
+  const before = await cluster.start();
+  await before[0]?.createGroup(members);
+  for (const replica of before) await replica.propose(add(1));
+  await stop(before);
+  // Only the first log records the count.
+  sysfs.place(file, [0]);
+  await (await openLog(file, options, createContext({ group: 'sums' }))).close();
+  sysfs.setCount(0, 1);
+
+  const after = await cluster.start();
+  expect(await after[1]?.propose(add(1))).toBe(4);
+  await expect.poll(() => after[0]?.status().state, { timeout: 30_000 }).toBe('non-voter');
+  await stop(after);
+});
 
 describe.each(Object.entries(modes))('%s', (_, options) => {
   test('three replicas resume with their state after a restart', async () => {

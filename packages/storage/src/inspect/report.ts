@@ -108,7 +108,7 @@ export interface LogReport {
   readonly usedBy: string | undefined;
   /**
    * True if the host went down before the log was synced, or a sync failed. The stored records are
-   * valid, but votes may be missing, so opening the log fails with `RSL_LOG_UNSYNCED`.
+   * valid, but votes may be missing, so the replica cannot vote with the log.
    */
   readonly mayHaveLostWrites: boolean;
   /** Undefined if the identity file is missing or damaged, or store creation did not finish. */

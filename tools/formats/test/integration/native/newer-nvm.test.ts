@@ -23,14 +23,15 @@ test.each([0, 20_480])('a newer superblock at offset %i is refused', async (at) 
   const { dataDir, folder } = await copyAfterCrash('node-nvm');
   const file = join(dataDir, 'log.nvm');
   editFile(file, (bytes) => {
-    bytes.writeBigUInt64LE(2n, at + 8);
+    bytes.writeBigUInt64LE(3n, at + 8);
     bytes.writeBigUInt64LE(crc64(bytes.subarray(at, at + 56)), at + 56);
   });
   const log = logOption('nvm', dataDir, /* moved */ true);
   const own = { id: 1, members: { 1: await freeAddress() }, dataDir, log, logger: silentLogger };
-  await expectRefusals(folder, 'NVM log format', {
+  const operations = {
     start: () => startNode({ ...valuesOptions().options, ...own }),
     grow: () => growNvmLog(file, 2 ** 26),
     inspect: () => lockNvmLog(file),
-  });
+  };
+  await expectRefusals(folder, 'NVM log format', operations, /* supported */ 2);
 });
