@@ -83,7 +83,7 @@ test('rejects a log with a corrupt record header', async () => {
   });
 });
 
-test('warns of a replaced page, and requests a snapshot of the slots that it may hold', async () => {
+test('warns of a replaced page, and requests a snapshot of the slots so far', async () => {
   const file = await createClosedLog(3);
   const [native, warn] = [openNativeLog(file, true), vi.fn()];
   const context = createContext({ logger: { ...silentLogger, warn } });

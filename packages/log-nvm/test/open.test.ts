@@ -127,7 +127,7 @@ test('reports a copy until it is opened with moved: true (S2a)', async () => {
   }
 });
 
-test('syncs the file and its directory, which a killed process may have left unsynced', async () => {
+test('syncs the file and its directory, in case a killed process has not', async () => {
   const file = createTempFilePath();
   await (await openLog(file)).close();
   const synced: string[] = [];
