@@ -101,7 +101,11 @@ class File {
            write(at, zeros, pageBytes) && sync();
   }
 
-  bool sync() { return ::fdatasync(file_) == 0; }
+  /** Keeps failing after a failure, because Linux reports lost writes to only one call. */
+  bool sync() {
+    if (::fdatasync(file_) != 0) hasSyncFailed_ = true;
+    return !hasSyncFailed_;
+  }
 
  private:
   static constexpr ssize_t sectorBytes = 512;
@@ -135,6 +139,7 @@ class File {
   /** The same file with O_DIRECT, or -1 if that is not supported. */
   int direct_ = -1;
   std::uint64_t bytes_ = 0;
+  bool hasSyncFailed_ = false;
 };
 
 }  // namespace rsl

@@ -10,7 +10,7 @@ import { type MetadataArea, readMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';
 import { ballotOf, isSlotRecord, type RecordHeader, readRecord, storedValueOf } from './record.ts';
 import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
-import { findChangedModules } from './shutdown-counts.ts';
+import { findChangedModules, readShutdownCounts } from './shutdown-counts.ts';
 import { fileIdOfPath } from './temp-file.ts';
 
 export async function inspectRing(
@@ -134,7 +134,7 @@ class RingInspector {
     return {
       directory: file,
       usedBy: undefined,
-      mayHaveLostWrites: findChangedModules(shutdownCounts, '/sys').length > 0,
+      mayHaveLostWrites: findChangedModules(shutdownCounts, readShutdownCounts('/sys')).length > 0,
       identity: { format: 1, group, replica, store, formerly: [], ...(successor && { successor }) },
       isShared: false,
       segments: [],

@@ -33,12 +33,14 @@ export function readShutdownCounts(sysfs: string): ReadonlyMap<string, number> {
 }
 
 /**
- * Returns the IDs in `recorded` whose count has changed. Looks at every module of this machine,
+ * Returns the IDs in `recorded` whose count has changed. Pass every module of this machine,
  * because the log may have been moved to another device since the shutdown.
  */
-export function findChangedModules(recorded: ShutdownCounts | undefined, sysfs: string): string[] {
+export function findChangedModules(
+  recorded: ShutdownCounts | undefined,
+  counts: ReadonlyMap<string, number>,
+): string[] {
   if (recorded === undefined) return [];
-  const counts = readShutdownCounts(sysfs);
   return Object.keys(recorded).filter((id) => counts.has(id) && counts.get(id) !== recorded[id]);
 }
 

@@ -29,9 +29,11 @@ interface OpenedLog {
 export function checkShutdownCounts(log: OpenedLog, sysfs: string, context: OpenContext): void {
   const { path, native, state } = log;
   const { origin, shutdownCounts: recorded } = state.identity;
-  const modules = findChangedModules(recorded, sysfs);
+  // Read only once, so that no count is recorded without having been compared.
+  const current = readShutdownCounts(sysfs);
+  const modules = findChangedModules(recorded, current);
   if (modules.length > 0 && isNeededForMajority(state)) throw unsafeShutdownError(path, modules);
-  const shutdownCounts = readCountsToRecord(log, sysfs, context);
+  const shutdownCounts = selectCountsToRecord(log, current, sysfs, context);
   if (isDeepStrictEqual(shutdownCounts, recorded)) return;
   const { records } = readMetadataArea(native, path);
   if (modules.length === 0) {
@@ -48,14 +50,17 @@ export function checkShutdownCounts(log: OpenedLog, sysfs: string, context: Open
   );
 }
 
-function readCountsToRecord(
+function selectCountsToRecord(
   { path, native, state }: OpenedLog,
+  current: ReadonlyMap<string, number>,
   sysfs: string,
   { logger }: OpenContext,
 ): ShutdownCounts | undefined {
   // With fdatasync, the kernel waits until the memory has saved a write.
   if (native.flushInstruction === '') return undefined;
-  const { ids, problem: reason } = findModulesOf(path, sysfs);
+  const { ids, problem } = findModulesOf(path, sysfs);
+  const unread = ids.find((id) => !current.has(id));
+  const reason = problem ?? (unread && `failed to read the count of ${unread}`);
   if (reason !== undefined) {
     logger.warn(
       { path, reason },
@@ -64,7 +69,7 @@ function readCountsToRecord(
   }
   // Keep the counts that cannot be read now, so that a later start can still compare them.
   const counts = { ...(reason !== undefined && state.identity.shutdownCounts) };
-  for (const [id, count] of readShutdownCounts(sysfs))
+  for (const [id, count] of current)
     if (ids.includes(id) || Object.hasOwn(counts, id)) counts[id] = count;
   return Object.keys(counts).length > 0 ? counts : undefined;
 }

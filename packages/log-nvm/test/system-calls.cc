@@ -18,6 +18,7 @@ off_t badAt = -1;
 /** False before Linux 5.19, where only a hole replaces a bad page. */
 bool canWriteClear = true;
 bool printsWrites = false;
+bool failsNextSync = false;
 char* mapped = nullptr;
 int mappedFile = -1;
 
@@ -63,6 +64,14 @@ int wrappedAllocate(int file, int mode, off_t at, off_t length) {
   return fallocate(file, mode, at, length);
 }
 
+/** Like Linux, reports a failed write-back only once. */
+int wrappedSync(int file) {
+  if (!failsNextSync) return fdatasync(file);
+  failsNextSync = false;
+  errno = EIO;
+  return -1;
+}
+
 void* wrappedMap(void* hint, size_t length, int protection, int flags, int file, off_t at) {
   void* memory = mmap(hint, length, protection, flags, file, at);
   if (memory != MAP_FAILED) mapped = static_cast<char*>(memory), mappedFile = file;
@@ -74,6 +83,7 @@ void* wrappedMap(void* hint, size_t length, int protection, int flags, int file,
 #define pread wrappedRead
 #define pwrite wrappedWrite
 #define fallocate wrappedAllocate
+#define fdatasync wrappedSync
 #define mmap wrappedMap
 #include "../native/log.h"
 #include "../native/mapping.h"
@@ -117,6 +127,12 @@ int main(int argc, char** argv) {
   if (scenario == "writes") {
     printsWrites = true;
     return tryAppend(log) && mapped == nullptr ? 0 : 1;
+  }
+  if (scenario == "failed-sync") {
+    makeBad(rsl::layout::header0At);
+    failsNextSync = true;
+    std::puts(tryAppend(log) ? "committed" : "failed");
+    return 0;
   }
   if (scenario == "sent") raise(SIGBUS), raise(SIGBUS);
   if (scenario == "fault")

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { silentLogger } from '@rsl/core';
 import { emptyMembership, type LogRecord, type LogStore } from '@rsl/core/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { growNvmLog, lockNvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import { FakeSysfs } from './fake-sysfs.ts';
@@ -102,6 +102,20 @@ test('notices a change after a start that could not read the count', async () =>
   const { sysfs, store, readStore } = await setUp();
   sysfs.setCount(0, 8);
   expect(await readStore({ sysfs: createTempFilePath() })).toBe(store);
+  expect(await readStore()).not.toBe(store);
+});
+
+test.each([1, 2])('notices a change although read %i of the count fails', async (failing) => {
+  const { sysfs, store, readStore } = await setUp();
+  sysfs.setCount(0, 8);
+  const { readFileSync } = fs;
+  let reads = 0;
+  const spy = vi.spyOn(fs, 'readFileSync').mockImplementation((path, options) => {
+    if (String(path).endsWith('nmem0/nfit/dirty_shutdown') && ++reads === failing)
+      throw new Error('EMFILE');
+    return readFileSync(path, options);
+  });
+  await readStore().finally(() => spy.mockRestore());
   expect(await readStore()).not.toBe(store);
 });
 

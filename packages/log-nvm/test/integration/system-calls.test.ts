@@ -29,6 +29,10 @@ test.each([
   expect(run('bad-pages', variant)).toEqual({ end: 0, lines: [`cleared ${pages}`] });
 });
 
+test('a commit fails if its records were lost by the sync that replaces a bad page', () => {
+  expect(run('failed-sync', 'disk')).toEqual({ end: 0, lines: ['failed'] });
+});
+
 // A process that survives goes on to write to bad pages, which shows that the log still can.
 test.each([
   ['sent', 'none', 'SIGBUS', []],
