@@ -128,6 +128,7 @@ class RingInspector {
 
   #toReport(tail: number): LogReport {
     const { group, replica, store, successor, shutdownCounts } = this.#metadata.identity;
+    const { formatVersion: format } = this.#log.readState();
     const [file, offset] = [this.#path, this.#unreadableFrom];
     const problem = `the log has lost its tail: it was durable through position ${tail}`;
     const tailDamage = offset === undefined ? [] : [{ file, offset, problem, isAtTail: true }];
@@ -135,7 +136,7 @@ class RingInspector {
       directory: file,
       usedBy: undefined,
       mayHaveLostWrites: findChangedModules(shutdownCounts, readShutdownCounts('/sys')).length > 0,
-      identity: { format: 1, group, replica, store, formerly: [], ...(successor && { successor }) },
+      identity: { format, group, replica, store, formerly: [], ...(successor && { successor }) },
       isShared: false,
       segments: [],
       spares: { files: 0, bytes: 0 },
