@@ -71,7 +71,7 @@ export function* findProblems(files: Files, requirements: Requirements): Generat
   for (const [path, bytes] of files) {
     if (/\.test\.|(^|\/)src\//.test(path)) yield `must not contain ${path}`;
     if (path.endsWith('.map')) required.push(path.replace(/\.map$/, ''));
-    if (path.startsWith('native/')) required.push(...headersUsedBy(path, String(bytes)));
+    if (path.startsWith('native/')) required.push(...headersUsedBy(path, files));
     if (!/^dist\/.*\.(js|d\.ts)$/.test(path)) continue;
     required.push(...filesUsedBy(path, String(bytes)));
     yield* findUndeclaredImports(path, String(bytes), manifest);
@@ -102,10 +102,11 @@ function filesUsedBy(path: string, code: string): string[] {
   return [...scripts, `${path}.map`];
 }
 
-const headersUsedBy = (path: string, code: string): string[] =>
-  (code.match(/(?<=^#include ")[^"]+/gm) ?? []).map((header) =>
-    posix.join(posix.dirname(path), header),
-  );
+/** The compiler also searches the folder of the bundle, which has the header of all addons. */
+const headersUsedBy = (path: string, files: Files): string[] =>
+  (String(files.get(path)).match(/(?<=^#include ")[^"]+/gm) ?? [])
+    .filter((header) => !files.get(`dist/production/${header}`)?.length)
+    .map((header) => posix.join(posix.dirname(path), header));
 
 function* findUndeclaredImports(path: string, code: string, manifest: Manifest): Generator<string> {
   const pattern = /^(?:import|(?:import|export|\})[^'"\n]* from) ['"]((?:@[\w-]+\/)?\w[^/'"]*)/gm;
