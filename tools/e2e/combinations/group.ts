@@ -170,6 +170,7 @@ export class Group {
       machine: journal,
       id,
       dataDir: join(this.#folder, `${id}-data`),
+      allowMemoryStorage: true,
       members: Object.fromEntries(members),
       // A shared endpoint is the default transport of a node.
       ...(this.combination.transport === 'shared endpoint'
