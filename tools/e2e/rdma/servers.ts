@@ -29,6 +29,7 @@ const servers = createServers({ hosts, directory, firstPort: 27_900 }).map(({ op
   const extraArgs = ['--transport', 'rdma', '--shared-key-file', keyFile];
   extraArgs.push('--listen-rsl', `${address}:${options.peerPort}`);
   extraArgs.push('--election-timeout-ms', `${electionTimeoutMs}`);
+  extraArgs.push('--allow-memory-storage');
   // rsl-server.js is bundled into the same folder as this program.
   return new ServerProcess({
     ...options,
