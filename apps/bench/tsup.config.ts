@@ -6,7 +6,7 @@ const machines = {
   bank: 'src/typed/machines/bank.ts',
   ledger: 'src/typed/machines/ledger.ts',
   shop: 'src/typed/machines/shop.ts',
-  keeper: 'src/breadth/machines/keeper.ts',
+  'value-store': 'src/breadth/machines/value-store.ts',
   list: 'src/breadth/machines/list.ts',
   'sql-table': 'src/breadth/machines/sql-table.ts',
   table: 'src/breadth/machines/table.ts',

@@ -105,6 +105,7 @@ async function startWholeNode() {
     id,
     members,
     dataDir,
+    allowMemoryStorage: true,
     log: createLog(),
     snapshots: schedule,
     // A node starts out with its default transport, which also serves its clients.

@@ -180,7 +180,7 @@ const { isDeepStrictEqual } = util;
 /** Listing more elements takes longer than a comparison, which skips them. */
 const listedElementsMax = 128;
 
-/** True if the array has no enumerable property besides its elements. */
+/** True if the array has no enumerable property other than its elements. */
 function isBareTypedArray(array: NodeJS.TypedArray): boolean {
   const { length } = array;
   if (length > listedElementsMax || Object.getOwnPropertySymbols(array).length > 0)

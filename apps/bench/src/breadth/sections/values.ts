@@ -1,7 +1,7 @@
 /** Large arguments and results. Their sizes do not scale, because an argument's size is limited. */
 import { randomBytes } from 'node:crypto';
 import v8 from 'node:v8';
-import { keeper, rowsSchema } from '../machines/keeper.ts';
+import { valueStore, rowsSchema } from '../machines/value-store.ts';
 import { makeRow, type Row, times } from '../machines/rows.ts';
 import { type NodeWithClient, patient, startWithClient } from '../nodes.ts';
 import type { Section } from '../section.ts';
@@ -15,7 +15,7 @@ interface Value {
   readonly through?: 'node' | 'client';
 }
 
-type Ends = NodeWithClient<typeof keeper>;
+type Ends = NodeWithClient<typeof valueStore>;
 
 const makeTree = (depth: number): unknown =>
   depth === 0
@@ -23,7 +23,7 @@ const makeTree = (depth: number): unknown =>
     : { id: depth, title: `level ${depth}`, children: times(3, () => makeTree(depth - 1)) };
 
 export async function run(section: Section): Promise<void> {
-  const ends = await startWithClient(section, keeper);
+  const ends = await startWithClient(section, valueStore);
   const rows: Value[] = [
     { name: '1 kB of rows', value: times(12, makeRow), width: 64 },
     { name: '30 kB of rows', value: times(350, makeRow), width: 4 },

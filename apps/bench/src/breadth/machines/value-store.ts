@@ -12,7 +12,7 @@ export const rowsSchema = z.array(
   }),
 );
 
-export const keeper = defineMachine({
+export const valueStore = defineMachine({
   module: import.meta.url,
   state: () => ({ kept: null as unknown }),
   schemas: { keepRows: rowsSchema },
