@@ -30,6 +30,9 @@ const main = `import { startNode } from '@rsl/node';
   const node = await startNode({ machine, dataDir, store, log, skip: slots.map(Number) });
   const call = (name, isIdle) => node.commands[name](isIdle, { timeoutMs: 60_000 });
   const names = commands.split(',');
+  // A skip blocks all of its slot's handlers, until this node has reported the guilty one.
+  const isBlock = (error) => error.code === 'RSL_SLOT_SKIPPED' || Promise.reject(error);
+  if (slots.length > 0) while (await call('add', true).then(() => false, isBlock));
   // Calls share a slot only once they are known to be quick.
   if (names.length > 1) for (let i = 0; i < 40; i += 1) await call(names[i % 2], true);
   console.log(...(await Promise.all(names.map((name) => call(name)))));
