@@ -1,4 +1,4 @@
-/** The packages are published one at a time; see docs/decisions/0059-publishing.md. */
+/** The packages are published one at a time; see docs/decisions/publishing.md. */
 import { expect, test } from 'vitest';
 import { listPackages } from '../publishing/workspace.ts';
 import { allFiles, read, root } from './source-files.ts';

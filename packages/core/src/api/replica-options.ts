@@ -108,7 +108,7 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 
 /**
  * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if a
- * host's wall clock keeps advancing while the host is paused. Read docs/decisions/0013-leases.md
+ * host's wall clock keeps advancing while the host is paused. Read docs/decisions/leases.md
  * before use.
  */
 export interface LeaseOptions {

@@ -1,7 +1,7 @@
 /**
  * Spreads a window of messages (a leader's slots, or a follower's forwarded frames) over the round
  * trip. If each command were sent at once, a high rate would fill the window early in a long round
- * trip, and later commands would wait for the rest of it. See docs/decisions/0066.
+ * trip, and later commands would wait for the rest of it. See docs/decisions/batching.md.
  */
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';

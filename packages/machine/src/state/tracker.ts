@@ -1,7 +1,7 @@
 /**
  * Owns a state in memory, and sees every read and write of it. It can therefore undo a command,
  * checksum its writes, wake the watches that it affects, and keep a save's view of the state. See
- * docs/decisions/0071-transactions.md.
+ * docs/decisions/transactions.md.
  *
  * The state consists of cells, and each *call* of a handler gets its own views of them:
  * - Objects, arrays, maps and sets have views that change their cells in place, and log an undo.

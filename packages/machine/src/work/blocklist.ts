@@ -3,7 +3,7 @@
  * later slot. A skip blocks all handlers of its slot, because the log does not say which one was
  * running. A member that has ended in the slot then reports the *guilty* one, which lifts the other
  * blocks. A block covers all calls and timers of its handler. The list is replicated state, and a
- * switch of releases clears it. See docs/decisions/0017-skipped-slots.md.
+ * switch of releases clears it. See docs/decisions/skipped-slots.md.
  */
 import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';

@@ -1,7 +1,7 @@
 /**
  * The timers and side effects of one machine that have yet to run, or that are set aside because
  * they failed. They are replicated state: every replica changes them in the same way in the same
- * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
+ * slots, and snapshots contain them. See docs/decisions/pending-work.md.
  */
 import type { Backlogs, SessionId, Slot, SlotContext } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';

@@ -62,7 +62,7 @@ const refusesReads = ({ id, replica }: SimProcess): boolean =>
   replica?.status().alarms.some(({ kind, member }) => kind === 'diverged' && member === id) ??
   false;
 
-/** A state on disk has no checksums of the slots before its last restart or load (decision 42). */
+/** A state on disk has no checksums of the slots before its last restart or load. */
 const hasChecksumOf = (machine: StateMachine | undefined, slot: Slot): boolean =>
   !(machine instanceof SimMachine && machine.open !== undefined && slot <= machine.resumedAfter);
 

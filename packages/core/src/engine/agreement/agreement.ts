@@ -2,7 +2,7 @@
  * Decides when the results of a slot may leave this replica. They leave at once while a quorum of
  * voters shares this replica's *runtime* (the version of Node, the time zone and so on), and no
  * connected voter has another. Otherwise they are held until the slot is *confirmed*, which means
- * that a quorum has durably recorded the same outcomes. See docs/decisions/0076.
+ * that a quorum has durably recorded the same outcomes. See docs/decisions/agreed-results.md.
  */
 import type { AgreementStatus, ConfirmReply } from '../../codec/agreement-codec.ts';
 import { noOutcomes } from '../../codec/recorded-outcomes.ts';

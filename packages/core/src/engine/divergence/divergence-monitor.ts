@@ -1,6 +1,7 @@
 /**
  * Compares this replica's checksums and state digests with those of the other members, and acts on
- * the result: raises the alarms, refuses calls, or stops the replica. See docs/decisions/0042.
+ * the result: raises the alarms, refuses calls, or stops the replica.
+ * See docs/decisions/member-status.md.
  *
  * A *difference* is a mismatch between this replica and another member. It is *unresolved* until a
  * quorum agrees with one side. The *verdict* then says which side diverged.

@@ -1,7 +1,7 @@
 /**
  * Persists the fact that this replica's state differs from another member's, and may be wrong. Such
  * a replica refuses reads and commands, and the log record makes it continue to refuse them after a
- * restart. See docs/decisions/0042.
+ * restart. See docs/decisions/member-status.md.
  */
 import type { RecordedDivergence } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';

@@ -1,6 +1,6 @@
 /**
  * Decides how a replica that starts with a recorded divergence gets a state that a quorum shares.
- * See docs/decisions/0042.
+ * See docs/decisions/member-status.md.
  */
 import { recordedRuntimeOf } from '../../codec/recorded-outcomes.ts';
 import type { ChecksumHistory } from '../../codec/checksum-history.ts';

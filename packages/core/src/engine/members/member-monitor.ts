@@ -1,6 +1,6 @@
 /**
  * Has the status of every connected peer polled at an interval, and passes the replies to the
- * components that compare the members. See docs/decisions/0042.
+ * components that compare the members. See docs/decisions/member-status.md.
  */
 import type { StatusReply } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';

@@ -5,7 +5,7 @@
  * slot's calls. Once every member proves that it has never finished the slot, each *records* that
  * it never will. Once every member reports that record, the skip is *agreed*. A member that has
  * finished the slot never records, so whoever sees such a member may withdraw its own record. See
- * docs/decisions/0017-skipped-slots.md.
+ * docs/decisions/skipped-slots.md.
  */
 import type { SkipObjection } from '../../api/skips.ts';
 import type { SkipReport } from '../../codec/status-codec.ts';

@@ -2,7 +2,7 @@
  * Asks the leader for a `decided` message after each decision. Otherwise a follower learns of it
  * from the next 2a or heartbeat, which costs nothing extra. A follower subscribes while a local
  * caller waits for a slot to execute. None of this affects safety, and a lost message only causes
- * a delay. See docs/decisions/0066.
+ * a delay. See docs/decisions/fewer-messages-and-ticks.md.
  */
 import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
 import type { Outbox } from '../outbox.ts';
