@@ -204,7 +204,7 @@ function warnOfNewerNode(logger: Logger, release: string, storedUnder: number): 
   logger.warn(
     { event: 'older-node', release, storedUnder, node: process.version },
     `this release first ran under Node ${storedUnder}. If it uses a feature that this version ` +
-      `lacks, its commands fail here, and writes can be lost; go back to Node ${storedUnder}, ` +
+      `lacks, its commands fail here; go back to Node ${storedUnder}, ` +
       'and change Node and the code in separate deploys',
   );
 }
