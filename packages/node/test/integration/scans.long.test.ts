@@ -12,7 +12,12 @@ const packages: Record<string, Uses> = {
       "[_.sortBy(rows, 'n', 'id'), _.countBy(s.list, 'tags.length'), _.uniq(rows).length]",
       "[_.merge({}, r, { lines: [{ more: 1 }] }), _.set(_.cloneDeep(r), 'tags[0]', 1)]",
     ],
-    writes: ["_.set(r, 'lines[0].count', -5)", "_.pull(r.tags, 'a')", '_.merge(r, { n: -1 })'],
+    writes: [
+      'return _.attempt(() => (r.n = 1)).code',
+      "_.set(r, 'lines[0].count', -5)",
+      "_.pull(r.tags, 'a')",
+      '_.merge(r, { n: -1 })',
+    ],
   },
   'es-toolkit': {
     imports: "import { cloneDeep, groupBy, isEqual, merge } from 'es-toolkit';",

@@ -48,6 +48,27 @@ test.each([
   await expect(solo.queries['run']?.(500)).rejects.toThrow('cannot change state.rows[500]');
 });
 
+test.each([
+  ['a catch', 'try { return run(); } catch (error) { return error.code; }', 'RSL_INVALID_MACHINE'],
+  ['a pattern', 'try { return run(); } catch ({ code }) { return code; }', 'RSL_INVALID_MACHINE'],
+  ['a bare catch', "try { return run(); } catch { return 'failed'; }", 'failed'],
+  [
+    'a finally',
+    "let result = 'failed'; try { result = run(); } finally { return result; }",
+    'failed',
+  ],
+])('a package that hides an error with %s gets the answer of views', async (_, body, expected) => {
+  // An object that inherits from a frozen one cannot override its properties.
+  const query = `if (n === 0) return attempt(() => types.isProxy(row));
+    return [attempt(() => (Object.create(row).n = 7)), attempt(() => (row.n = 1))]`;
+  const { solo } = await start(scanning(query, "import attempt from 'attempt';"), {
+    'node_modules/attempt/package.json': '{}',
+    'node_modules/attempt/index.js': `module.exports = (run) => { ${body} };`,
+  });
+  expect(await solo.queries['run']?.(0)).toBe(false);
+  expect(await solo.queries['run']?.(500)).toEqual([7, expected]);
+});
+
 test('a file that a scan loads leaves the built-in functions as they were', async () => {
   const { freeze } = Object;
   const { solo } = await start(scanning("return require('lazy')(row)"), {

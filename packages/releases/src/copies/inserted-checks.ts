@@ -357,11 +357,20 @@ function createAssignChecks(data: ModuleData, { refuseIfInCall }: Support) {
 /** Returns the functions that keep a `catch` from hiding a limit of the runtime. */
 function createCatchChecks({ caughtErrors, checkCaught }: Support) {
   const deliberate = new WeakSet<object>();
+  /** Stands for the error of a write to a frozen object, and has no cause that could be a limit. */
+  const failedWrite = new TypeError();
   return {
     /** Each `catch` starts with `__rslErrors.unchecked++; __rslCaught(error)`. */
     __rslErrors: caughtErrors,
     __rslCaught: (error: unknown): void =>
       checkCaught(deliberate.has(error as object) ? undefined : error),
+
+    /** Starts each `catch` of a package, which may have a correct way around a limit. */
+    __rslPackageCaught: (error: unknown): void => {
+      if (!(error instanceof TypeError)) return;
+      caughtErrors.unchecked += 1;
+      checkCaught(failedWrite);
+    },
 
     /** Wraps `new RangeError()`, which is no limit, whatever its message. */
     __rslDeliberate: (error: object): object => {

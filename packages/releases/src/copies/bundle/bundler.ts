@@ -3,7 +3,7 @@ import { basename, extname, join, relative, resolve, sep } from 'node:path';
 import type * as Esbuild from 'esbuild';
 import { ownProcessRequest, requestOf, variables } from '../copy.ts';
 import { type Import, ImportGraph } from './import-graph.ts';
-import { findChecks } from './insert-checks.ts';
+import { findChecks, findPackageChecks } from './insert-checks.ts';
 import { insertText } from './insert-text.ts';
 import { packageNameOf, type Sources } from './sources.ts';
 
@@ -145,12 +145,7 @@ export class Bundler {
     const text = sources.read(file);
     if (!/^(\.[cm]?[jt]sx?)?$/.test(extname(file))) return undefined;
     const loader = loaderOf(file);
-    if (!sources.isOwn(file)) {
-      // A package's own source map would hide which of its files a line of the copy is from.
-      const lastLine = text.trimEnd().lastIndexOf('\n') + 1;
-      const hasMap = text.startsWith('//# sourceMappingURL=', lastLine);
-      return hasMap ? { contents: text.slice(0, lastLine), loader } : undefined;
-    }
+    if (!sources.isOwn(file)) return this.#loadFromPackage(file, text);
     // Its own `import.meta` tells the module's machines from those of imported files.
     let declarations = file === sources.module ? `var ${meta}=${variables.moduleMeta};` : '';
     if (await this.#usesProcess(file))
@@ -163,6 +158,18 @@ export class Bundler {
     });
     // The build reports a syntax error, with its place.
     return contents === undefined ? { contents: text, loader } : { contents, loader: 'js' };
+  }
+
+  async #loadFromPackage(file: string, text: string): Promise<Esbuild.OnLoadResult | undefined> {
+    // Parsing zod would slow down most starts, and it hides no error of a write.
+    if (/\btry\s*[{/]/.test(text) && this.#sources.packageOf(file).name !== 'zod') {
+      const contents = await this.#edit(file, (code) =>
+        insertText(file, withoutSourceMap(code), findPackageChecks(code)),
+      );
+      if (contents !== undefined) return { contents, loader: 'js' };
+    }
+    const contents = withoutSourceMap(text);
+    return contents === text ? undefined : { contents, loader: loaderOf(file) };
   }
 
   /** Applies `edit` to a file as plain JavaScript. Resolves with undefined for a syntax error. */
@@ -235,6 +242,12 @@ function redirect(build: Esbuild.PluginBuild, redirects: readonly Import[]): voi
     );
     return found && { path: found.file };
   });
+}
+
+/** A package's own source map would hide which of its files a line of the copy is from. */
+function withoutSourceMap(text: string): string {
+  const lastLine = text.trimEnd().lastIndexOf('\n') + 1;
+  return text.startsWith('//# sourceMappingURL=', lastLine) ? text.slice(0, lastLine) : text;
 }
 
 const loaderOf = (file: string): Esbuild.Loader =>

@@ -9,11 +9,13 @@
  * - Each `catch` and `finally` looks for a limit of the runtime; see catch-checks.ts.
  * - Each class keeps its name, which the bundler may change.
  *
+ * A file of a package gets only checks in each `catch` and `finally`.
+ *
  * Text is only added, and never a line break, so only the columns of a source map change.
  */
 import type { AnyNode, CallExpression, Class, MemberExpression, Program } from 'acorn';
 import { loadDependency } from '../dependencies.ts';
-import { insertCatchChecks } from './catch-checks.ts';
+import { insertCatchChecks, insertPackageCatchChecks } from './catch-checks.ts';
 import { Edits } from './edits.ts';
 import type { Insertion } from './insert-text.ts';
 import { ModuleDataChecks } from './module-data-checks.ts';
@@ -54,6 +56,13 @@ export function findChecks(code: string): Checks {
     inserter.visit(path);
   });
   return { insertions: edits.insertions, undeclaredCaches: [...moduleData.undeclaredCaches] };
+}
+
+/** Like `findChecks`, for a file of a package. */
+export function findPackageChecks(code: string): Insertion[] {
+  const edits = new Edits();
+  loadDependency('acorn-walk').full(parse(code), (node) => insertPackageCatchChecks(node, edits));
+  return edits.insertions;
 }
 
 function parse(code: string): Program {

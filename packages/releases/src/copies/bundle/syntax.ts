@@ -54,7 +54,7 @@ export function isOnlyWritten(path: Path): boolean {
   return parent?.type !== 'AssignmentExpression' || parent.operator === '=';
 }
 
-export const isCallee = (node: AnyNode, parent: AnyNode | undefined): boolean =>
+const isCallee = (node: AnyNode, parent: AnyNode | undefined): boolean =>
   parent?.type === 'CallExpression' && parent.callee === node;
 
 /** True for `a[b]()`, `a[b].call()`, `typeof a[b]` and `delete a[b]`. */
