@@ -53,6 +53,12 @@ export interface BatcherOptions {
  */
 type Propose = (value: Value, isLast: boolean) => ReplicaView;
 
+/**
+ * Holds local sub-batches until the same call copies them into a batch. All replicas of a thread
+ * share it, so that each of many groups does not keep the room of its largest batch.
+ */
+const scratch = new ScratchBuffer();
+
 /** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
 /** A batch stores its sub-batch count in 16 bits. */
@@ -68,7 +74,6 @@ export class Batcher {
   readonly #quotaPlanner = new QuotaPlanner();
   readonly #spacer: WindowSpacer;
   /** Holds sub-batches until they are copied into a batch. */
-  readonly #scratch = new ScratchBuffer();
   /** Batches, each a list of sub-batches, that are waiting to be proposed in `#lastBallot`. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
@@ -326,12 +331,12 @@ export class Batcher {
       return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);
     }
     const sourceCount = this.#forwardedToUs.isEmpty ? 1 : 2;
-    this.#scratch.clear();
+    scratch.clear();
     const local = this.#options.proposals.takeSubBatches(
       ballot,
       Math.max(1, Math.floor(batchCommandsMax / sourceCount)),
       Math.floor(batchBytesMax / sourceCount),
-      this.#scratch,
+      scratch,
     );
     if (this.#forwardedToUs.isEmpty) return local;
     if (local.length === 0) return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);

@@ -161,9 +161,10 @@ export class SessionSender<C, R> implements ProposalSink {
     this.pending.rejectEach((mayExecute) => (mayExecute ? error : undefined));
   }
 
-  /** Refuses the late commands, and returns how many calls they held. */
+  /** Call at each tick. Refuses the late commands, and returns how many calls they held. */
   refuseLate(nowMs: number): number {
     const { gate, pending } = this;
+    if (pending.count === 0) pending.ring.shrink();
     return gate.refuseLate(pending.unsentCallsOf(pending.turns.own), nowMs);
   }
 
