@@ -10,7 +10,7 @@ import { crc32 } from 'node:zlib';
 import { frameError } from '@rsl/core/protocol';
 import { ForeignProtocolError, type DialFailure, type HelloReader } from '@rsl/peering';
 import { clientHelloBytes, type Refusal } from './protocol-detector.ts';
-import { describeTlsRefusal } from './tls/refusals.ts';
+import { codedTlsRefusalReasons, describeTlsRefusal } from './tls/refusals.ts';
 
 export interface ClientHello {
   /** The largest frame that the sender accepts. It is 0 in a refusal. */
@@ -26,14 +26,7 @@ export const codedRefusalReasons = [
   'peer-port',
   'not-serving',
   'too-many-connections',
-  'tls-required',
-  'tls-version',
-  'no-certificate',
-  'certificate-expired',
-  'certificate-untrusted',
-  'wrong-certificate',
-  'not-authorized',
-  'authorize-failed',
+  ...codedTlsRefusalReasons,
 ] as const;
 
 /**

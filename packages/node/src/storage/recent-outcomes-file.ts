@@ -17,7 +17,7 @@ const openFilesMax = 16;
 
 const offsetOf = (slot: number): number => headerBytes + (slot % notesMax) * noteBytes;
 
-export class RecentOutcomesFile implements RecentOutcomes {
+class RecentOutcomesFile implements RecentOutcomes {
   readonly #path: string;
   readonly #logger: Logger;
   readonly #openFiles: Set<RecentOutcomesFile>;

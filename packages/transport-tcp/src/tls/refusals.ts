@@ -1,7 +1,8 @@
 /** The reasons for which one end of a connection refuses the other because of TLS. */
 import { refusalReasons } from '@rsl/peering';
 
-export const tlsRefusalReasons = [
+/** Their order gives their codes in the handshake with a client, so this list must not change. */
+export const codedTlsRefusalReasons = [
   'tls-required',
   'tls-version',
   'no-certificate',
@@ -10,8 +11,9 @@ export const tlsRefusalReasons = [
   'wrong-certificate',
   'not-authorized',
   'authorize-failed',
-  'certificate-unusable',
 ] as const;
+
+const tlsRefusalReasons = [...codedTlsRefusalReasons, 'certificate-unusable'] as const;
 
 export type TlsRefusalReason = (typeof tlsRefusalReasons)[number];
 

@@ -55,7 +55,7 @@ function rowOf<Row>(rows: Map<string, Row>, id: string): Row {
   return row;
 }
 
-export function addOrder({ customers, items, orders }: Shop, order: NewOrder, expiry: TimerId) {
+function addOrder({ customers, items, orders }: Shop, order: NewOrder, expiry: TimerId) {
   const { customer, id, lines } = order;
   let total = 0;
   for (const { count, item } of lines) {
