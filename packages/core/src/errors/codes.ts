@@ -20,7 +20,7 @@ interface CodeDescription {
 const descriptions = {
   RSL_NOT_LEADER: {
     outcome: 'not-executed',
-    meaning: 'No leader accepted the command before the timeout.',
+    meaning: 'The call timed out: there is no leader, or the replica is cut off or too busy.',
     action: 'Retry. If the error persists, check that a majority of members is up and connected.',
   },
   RSL_UNREACHABLE: {
