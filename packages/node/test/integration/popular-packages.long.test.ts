@@ -65,7 +65,8 @@ test('popular packages work as in plain Node, or fail their command', async () =
   await Promise.all(ids.map(restart));
   await servers.get(1)?.call('createGroup', patiently);
   await on(1, useAll);
-  expect(servers.get(1)?.stderr).toMatch(/refuse called crypto.*in the package uuid/);
+  // The name of the package is also the call's argument, which the log hides.
+  expect(servers.get(1)?.stderr).toMatch(/refuse called crypto.*in the package \[argument\]/);
 
   // Member 2 restarts from the snapshot of a backup, and member 3 from its log.
   await servers.get(2)?.call('backup', 'backups', patiently);
