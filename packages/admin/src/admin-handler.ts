@@ -34,7 +34,7 @@ export function adminHandler(target: AdminTarget, options: AdminOptions = {}): A
   const overview = coalesce(() => monitor.overview('new'));
   const recentOverview = coalesce(() => monitor.overview('recent'));
   const routes = new Map([
-    ...createDashboardRoutes(recentOverview, new Actions(target, logger)),
+    ...createDashboardRoutes(recentOverview, new Actions(target, recentOverview, logger)),
     ...createMemberRoutes(replica, overview, registry),
   ]);
   const access: Access = {

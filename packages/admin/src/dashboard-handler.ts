@@ -16,7 +16,7 @@ import { createDashboardRoutes } from './http/routes.ts';
 export function dashboardHandler(source: DashboardSource): RequestListener & { path: string } {
   const basePath = `/${randomBytes(24).toString('base64url')}`;
   const overview = coalesce(() => source.overview());
-  const routes = createDashboardRoutes(overview, new Actions(source, source.logger));
+  const routes = createDashboardRoutes(overview, new Actions(source, overview, source.logger));
   const access = { basePath, hosts: () => source.hosts, authenticate: async () => source.user() };
   const router = new Router(new Map(routes), access, source.logger);
   const refusal = new HttpError(404, 'Open the whole URL that `rsl dashboard` has printed.').reply;

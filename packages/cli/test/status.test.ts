@@ -157,3 +157,9 @@ test('shows an unfinished deploy, and the work that is pending or set aside', ()
     'timer expire  1        -        2          -',
   ]);
 });
+
+test('names no slot if the node that answers is missing from its list of members', () => {
+  const answer = answerOf(1, { release: { active: 'a', waitsFor: [] } });
+  const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
+  expect(lines[3]).toBe('the group runs release a');
+});

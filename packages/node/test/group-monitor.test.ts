@@ -104,6 +104,22 @@ test('the verdict is from new evidence on request, and in a quiescent group', as
   expect((await overviewAfter(0, 'recent')).health).toBe(checked);
 });
 
+test.for(['degraded', 'unavailable'] as const)(
+  'a decline to %s is reported only if new evidence confirms it',
+  async (kind) => {
+    first.health = verdictOf(kind);
+    first.checkHealth = async () => verdictOf('healthy');
+    expect((await overviewAfter(0, 'recent')).health.kind).toBe('healthy');
+    // A check that takes too long does not hide the decline, and is not repeated for each overview.
+    first.checkHealth = vi.fn(() => new Promise<GroupHealth>(() => {}));
+    for (const seconds of [1, 1])
+      expect((await overviewAfter(seconds, 'recent')).health.kind).toBe(kind);
+    expect(first.checkHealth).toHaveBeenCalledOnce();
+    first.checkHealth = async () => verdictOf('healthy');
+    expect((await overviewAfter(60, 'recent')).health.kind).toBe('healthy');
+  },
+);
+
 test('the last report of a silent or lost member remains, and is stale', async () => {
   await overviewAfter(0);
   second.sendReport.mockImplementation(() => {});

@@ -59,7 +59,7 @@ const node = {
 } as unknown as AdminTarget;
 const overview = resolving({} as never);
 const routes = new Map([
-  ...createDashboardRoutes(overview, new Actions(node, silentLogger)),
+  ...createDashboardRoutes(overview, new Actions(node, overview, silentLogger)),
   ...createMemberRoutes(node.replica, overview, undefined as never),
 ]);
 // These routes take no input, and their cost is that of their output.

@@ -1,6 +1,6 @@
 /** The operations that an admin can request with `POST /api/NAME`. */
 import { type Logger, RslError } from '@rsl/core';
-import type { MembersChangeResult } from '@rsl/node/internal';
+import type { GroupOverview, MembersChangeResult } from '@rsl/node/internal';
 import * as v from 'valibot';
 import type { ActionTarget, AdminUser } from '../api.ts';
 import type { ActionName } from '../dashboard-data.ts';
@@ -32,7 +32,11 @@ export class Actions {
   readonly #logger: Logger;
   #runningCount = 0;
 
-  constructor({ members, replica, snapshots }: ActionTarget, logger: Logger) {
+  constructor(
+    { members, replica, snapshots }: ActionTarget,
+    overview: () => Promise<GroupOverview>,
+    logger: Logger,
+  ) {
     this.#logger = logger;
     this.#define('transfer-leadership', { to: v.optional(replicaId) }, async ({ to }) => {
       return `Member ${await replica.transferLeadership(to)} is now the leader.`;
@@ -45,11 +49,19 @@ export class Actions {
     }
     if (members === undefined) return;
     this.#define('add-member', newMemberFields, async ({ address, id, role }) => {
+      const before = await overview();
       const result = await members.add({ [id]: address }, { role });
+      // A change that is already in effect succeeds without a new configuration.
+      if (result.configuration === before.configuration)
+        return `Member ${id} is a member already. Nothing was changed.`;
       return `Member ${id} was added.${describeWait(result)}`;
     });
     this.#define('remove-member', { id: replicaId }, async ({ id }) => {
-      return `Member ${id} was removed.${describeWait(await members.remove(id))}`;
+      const before = await overview();
+      const result = await members.remove(id);
+      if (result.configuration === before.configuration)
+        return `There is no member ${id}. Nothing was changed.${describeWait(result)}`;
+      return `Member ${id} was removed.${describeWait(result)}`;
     });
   }
 

@@ -145,6 +145,8 @@ test('a bad request gets a status and a message that explain the problem', async
     [post('/api/transfer-leadership', '{"to":2}'), 409, 'RSL_TRANSFER_FAILED'],
     [post('/api/add-member', '{"id":2,"address":"x"}'), 400, 'host:port'],
     [post('/api/remove-member', '{"id":1}'), 409, 'RSL_ILLEGAL_CHANGE'],
+    [post('/api/add-member', '{"id":1,"address":"127.0.0.1:7001"}'), 200, 'a member already'],
+    [post('/api/remove-member', '{"id":9}'), 200, 'There is no member 9'],
   ] as const)
     expect(await response).toMatchObject({ status, body: expect.stringContaining(message) });
 });

@@ -61,12 +61,16 @@ export async function changeMembers(
       const advice = 'the change may still be applied, so check `rsl members list`';
       throw new RslError('RSL_CHANGE_UNFINISHED', `${cause.message}; ${advice}`, { cause });
     });
-    return { result, isChanged: result.configuration !== before?.number, remove: args.remove };
+    const isChanged = result.configuration !== before?.number;
+    const skipped = describeSkipped(args, before?.members ?? []);
+    return { result, isChanged, remove: args.remove, skipped };
   };
-  const { isChanged, remove, result } = await withProgress(() => withAnyNode(flags, change));
+  const { isChanged, remove, result, skipped } = await withProgress(() =>
+    withAnyNode(flags, change),
+  );
   printJson(result);
-  const state = remove === undefined ? 'already in effect' : `not a member: ${String(remove)}`;
-  if (!isChanged) printToStderr(`nothing was changed (${state})`);
+  if (!isChanged) printToStderr(`nothing was changed (${skipped || 'already in effect'})`);
+  else if (skipped !== '') printToStderr(`a part of the change was skipped (${skipped})`);
   if (result.waitingFor.length === 0) return;
   const ids = result.waitingFor.join(', ');
   // Those members may need data from the removed ones.
@@ -76,6 +80,23 @@ export async function changeMembers(
       `${advice} until \`rsl members list\` shows no member catching up`,
   );
   process.exitCode = 3; // Tells scripts that the change is applied, but not yet complete.
+}
+
+/** Names the additions and removals that were in effect before the change. May be empty. */
+function describeSkipped(
+  { add = {}, remove = [] }: MembersChange,
+  members: readonly PeerAddress[],
+): string {
+  const isMember = (id: number): boolean => members.some((member) => member.id === id);
+  const removed = [remove].flat();
+  const present = Object.keys(add)
+    .map(Number)
+    .filter((id) => isMember(id) && !removed.includes(id));
+  const absent = removed.filter((id) => !isMember(id));
+  return [
+    ...(present.length > 0 ? [`already a member: ${present.join(', ')}`] : []),
+    ...(absent.length > 0 ? [`not a member: ${absent.join(', ')}`] : []),
+  ].join('; ');
 }
 
 /** Returns a function that shows the lagging members: as a progress bar, or else as lines. */

@@ -8,7 +8,7 @@ import { chooseTarget, connectOptionsOf, type RemoteFlags, withMember } from '..
 import { toFlagError } from '../common/tls-files.ts';
 import { parseMember } from '../members/member-list.ts';
 
-/** A connection to a node, and what the node answered on it first. */
+/** A connection to a node, and the node's latest answer on it. */
 interface View {
   readonly node: AdminConnection;
   readonly user: AdminUser;
@@ -21,10 +21,13 @@ const answerMsMin = 4_000;
 const searchIntervalMs = 5_000;
 const actionOptions = { timeoutMs: 60_000 };
 
-/** False for a node that is cut off or was removed. Another may then know more. */
-const isInWorkingGroup = ({ health, members, self }: GroupOverview): boolean =>
-  health.kind !== 'unavailable' &&
-  members.some(({ id, role }) => id === self && role !== 'non-member');
+/** False for a node that was removed or has stopped. Its verdict says nothing about the group. */
+const isRunningMember = ({ members, self, state }: GroupOverview): boolean =>
+  state !== 'stopped' && members.some(({ id, role }) => id === self && role !== 'non-member');
+
+/** Also false for a node that is cut off. Another may then know more. */
+const isInWorkingGroup = (overview: GroupOverview): boolean =>
+  overview.health.kind !== 'unavailable' && isRunningMember(overview);
 
 export class RemoteGroup implements DashboardSource {
   readonly hosts: readonly string[];
@@ -79,9 +82,7 @@ export class RemoteGroup implements DashboardSource {
     if (this.#view === undefined && this.#given[0]?.auth && this.#given[0].tls)
       this.#known.ids = (await chooseTarget(this.#given)).memberIds ?? [];
     if (this.#found !== undefined) this.#adopt(this.#found);
-    const overview =
-      (this.#view && (await this.#ask(this.#view.node).catch(() => undefined))) ??
-      this.#adopt(await this.#search(() => true));
+    const overview = await this.#askOrMove();
     this.#answerMsMax = answerMsMin + 3 * overview.timeouts.voteMs;
     const [isWorking, known] = [isInWorkingGroup(overview), this.#known.configuration];
     // A group that was restored from a backup may have a lower number.
@@ -94,6 +95,19 @@ export class RemoteGroup implements DashboardSource {
         .catch(() => {}) // No member knows more, so the page keeps showing this one's view.
         .finally(() => (this.#searchedAtMs = performance.now()));
     }
+    return overview;
+  }
+
+  /** Moves to another node if the current one fails, or has just left the group. */
+  async #askOrMove(): Promise<GroupOverview> {
+    const view = this.#view;
+    const overview = view && (await this.#ask(view.node).catch(() => undefined));
+    if (view === undefined || overview === undefined)
+      return this.#adopt(await this.#search(() => true));
+    const hasLeft = isRunningMember(view.overview) && !isRunningMember(overview);
+    const other = hasLeft ? await this.#search(isRunningMember).catch(() => undefined) : undefined;
+    if (other !== undefined) return this.#adopt(other);
+    this.#view = { ...view, overview };
     return overview;
   }
 

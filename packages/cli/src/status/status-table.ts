@@ -56,8 +56,9 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
 function* describeReleases({ members, release, self }: GroupOverview): Generator<string> {
   const { active, failed, next, waitsFor = [] } = release ?? {};
   // A member that replays its log may not have reached the latest switch.
-  const slot = members.find(({ id }) => id === self)?.executedThrough ?? 0;
-  if (active !== undefined) yield `as of slot ${slot}, the group runs release ${active}`;
+  const slot = members.find(({ id }) => id === self)?.executedThrough;
+  const asOf = slot === undefined ? '' : `as of slot ${slot}, `;
+  if (active !== undefined) yield `${asOf}the group runs release ${active}`;
   if (failed !== undefined) yield `the switch to release ${failed} has failed`;
   if (next === undefined || waitsFor.length === 0) return;
   yield `a deploy is unfinished: no report of release ${next} from ${formatMembers(waitsFor)}`;

@@ -151,6 +151,8 @@ test('a command for one node finds it by ID, and never acts on a random one', as
 
   await rsl('members', 'remove', '9', ...all);
   expect(stderr()).toContain('nothing was changed (not a member: 9)');
+  await rsl('members', 'add', `2=${members[2]}`, ...all);
+  expect(stderr()).toContain('nothing was changed (already a member: 2)');
   const address = await freeAddress();
   await start(3, { ...members, 3: address });
   await rsl('members', 'add', `3=${address}`, '--observer', ...all);

@@ -164,3 +164,21 @@ test('canStop refuses a replica that is not a member, and rejects an invalid ID'
   expect(await leader.canStop(9)).toEqual({ canStop: false, message });
   await expect(leader.canStop(0)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
+
+test.each([
+  [2, 1, /Start member \d with its data/],
+  [3, 2, /Start at least 1 of members \d, \d with their data/],
+  [5, 4, /Start at least 2 of members \d, \d, \d, \d with their data/],
+])(
+  'with %i voters and %i silent, the verdict says which to start',
+  async (replicas, count, advice) => {
+    const { leader } = await start({ replicas });
+    const silent = cluster.ids.filter((id) => id !== leader.id).slice(0, count);
+    cluster.shouldDeliver = (from) => !silent.includes(from);
+    await wait(100);
+    const { message } = await leader.checkHealth();
+    expect(message).toMatch(/^The quorum is lost\. .* see docs\/guide\/backup\.md#a-majority/);
+    expect(message).toMatch(advice);
+    expect(message).toContain(` ${silent.join(', ')} with `);
+  },
+);

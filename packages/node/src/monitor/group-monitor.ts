@@ -11,6 +11,11 @@ import type { GroupOverview, MemberOverview, MemberReport } from './overview.ts'
 /** How long to wait for reports, unless the links are slow. The next overview shows a late one. */
 const reportWaitMs = 1_000;
 const staleAfterMs = 4_000;
+/** A check takes up to two seconds, unless the timeouts have grown. A page must not wait for that. */
+const confirmationMsMax = 2_500;
+/** For this long, a verdict that has been returned needs no further confirmation. */
+const confirmedForMs = 10_000;
+const severities = { healthy: 0, degraded: 1, unavailable: 2 };
 
 type ListedReplica = Pick<MemberStatus, 'connected' | 'id'> & Partial<MemberStatus>;
 
@@ -52,6 +57,7 @@ export class GroupMonitor {
   /** The round of requests in progress, which concurrent callers share. */
   #gathering: Promise<void> | undefined;
   #onReport: ((from: ReplicaId) => void) | undefined;
+  #lastVerdict = { severity: 0, atMs: -Infinity };
 
   constructor(target: MonitorTarget) {
     this.#target = target;
@@ -65,17 +71,20 @@ export class GroupMonitor {
 
   /**
    * Has the verdict of `checkHealth` for `new` evidence. For `recent` evidence it has the verdict
-   * of `status`, unless the group is quiescent and so has gathered none. Never rejects.
+   * of `status`, unless that has just become worse, or the group is quiescent and so has gathered no
+   * evidence. Never rejects.
    */
   async overview(evidence: 'new' | 'recent'): Promise<GroupOverview> {
     const { replica } = this.#target;
     const mustCheck = evidence === 'new' || replica.status().isQuiescent;
     // The check fails only if the replica stops, which the verdict in its status then says.
-    const checked = mustCheck ? await replica.checkHealth().catch(() => undefined) : undefined;
+    let checked = mustCheck ? await replica.checkHealth().catch(() => undefined) : undefined;
     await (this.#gathering ??= this.#gather().finally(() => (this.#gathering = undefined)));
+    checked ??= await this.#confirmDecline();
     const status = replica.status();
     const { configuration, group, groupId, leader, self, state, timeouts, timers } = status;
     const health = checked ?? status.health;
+    this.#lastVerdict = { severity: severities[health.kind], atMs: performance.now() };
     const effects = status.effects.map((backlog) => {
       const { backlogMax, failing, name, oldestTimeMs, pending, setAside } = backlog;
       return { name, pending, failing, setAside, backlogMax, oldestAtMs: oldestTimeMs };
@@ -85,6 +94,25 @@ export class GroupMonitor {
     const [atMs, members] = [Date.now(), this.#describeMembers(status, health)];
     const rest = { leader, configuration, release, members, effects, timers };
     return { group, groupId, self, state, atMs, health, timeouts, ...rest };
+  }
+
+  /**
+   * Returns the verdict from new evidence if the one at hand is worse than the last one returned.
+   * After a change of the leader or the members, the evidence at hand is outdated for up to a
+   * second, although the group works.
+   */
+  async #confirmDecline(): Promise<GroupHealth | undefined> {
+    const { replica } = this.#target;
+    const { atMs, severity } = this.#lastVerdict;
+    const confirmed = performance.now() - atMs < confirmedForMs ? severity : severities.healthy;
+    if (severities[replica.status().health.kind] <= confirmed) return undefined;
+    let timer: NodeJS.Timeout | undefined;
+    const checked = await new Promise<GroupHealth | undefined>((resolve) => {
+      timer = setTimeout(() => resolve(undefined), confirmationMsMax);
+      replica.checkHealth().then(resolve, () => resolve(undefined));
+    });
+    clearTimeout(timer);
+    return checked;
   }
 
   #report(): MemberReport {

@@ -285,7 +285,7 @@ export class HealthMonitor implements Component {
 
   /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */
   #judge(sinceMs: number | undefined): GroupHealth {
-    const { lifecycle, peers, poller, responder, self, tracker } = this.#deps;
+    const { clock, lifecycle, peers, poller, responder, self, tracker } = this.#deps;
     const { members, number } = tracker.membership;
     if (lifecycle.isStopped) return stoppedHealth(self, lifecycle.failure);
     if (members.length === 0)
@@ -293,13 +293,26 @@ export class HealthMonitor implements Component {
     const facts = members.map((member): MemberFacts => {
       const { connected, lastError } = peers.statusOf(member);
       const found = this.#factsOf(member, sinceMs);
-      const { configuration = number } = this.#reportOf(member.id, sinceMs)?.evidence ?? {};
+      const evidence = this.#reportOf(member.id, sinceMs)?.evidence;
       if (peers.needsRenewal(member.id)) {
         const hasJoined = member.id === self || poller.hasStatusOf(member.id);
-        return { ...found, obstacle: hasJoined ? renewalText : unjoinedText };
+        return { ...found, isMissing: true, obstacle: hasJoined ? renewalText : unjoinedText };
       }
-      if (!connected)
-        return { ...found, obstacle: `is unreachable${lastError ? `: ${lastError}` : ''}` };
+      if (!connected) {
+        // A member that refuses this replica is running, and may well have a quorum.
+        const isMissing = peers.refusalReceivedFrom(member.id) === undefined;
+        return {
+          ...found,
+          isMissing,
+          obstacle: `is unreachable${lastError ? `: ${lastError}` : ''}`,
+        };
+      }
+      if (evidence === undefined) {
+        // A quiescent group has no evidence either, but its members have answered every request.
+        const unansweredMs = poller.unansweredMsOf(member.id, clock.nowMs()) ?? 0;
+        return { ...found, isMissing: unansweredMs > electionTimeoutOf(this.#deps) };
+      }
+      const { configuration } = evidence;
       if (configuration === number) return found;
       return { ...found, obstacle: `is in configuration ${configuration}, not ${number}` };
     });

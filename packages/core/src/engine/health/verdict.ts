@@ -17,6 +17,8 @@ export interface MemberFacts {
   readonly isVoter: boolean;
   /** Why the member cannot vote, whatever its links are like. */
   readonly obstacle: string | undefined;
+  /** True if the obstacle is that it is unreachable, silent, or runs without its data. */
+  readonly isMissing?: boolean;
   readonly canLead: boolean;
   readonly condition?: Condition;
   /** The release without which it votes, but neither executes nor leads. */
@@ -114,7 +116,7 @@ export function judgeHealth(facts: GroupFacts): GroupHealth {
     return linkProblemOf(member, leaderFacts) ?? (isLate ? lag : undefined);
   };
   const voting = voters.filter((member) => obstacleOf(member) === undefined);
-  const outage = findOutage(facts, voting, quorumSize);
+  const outage = findLostQuorum(voters, quorumSize) ?? findOutage(facts, voting, quorumSize);
   const isAvailable = outage === undefined;
   const margin = marginOf(voting, quorumSize);
   const isSettled = !members.some((member) => !member.obstacle && unsettledProblemOf(member));
@@ -164,7 +166,22 @@ const describeMargin = (failures: number): string =>
     ? 'The group works, but may not survive a failure.'
     : `The group works, and can survive ${failures} ${failures === 1 ? 'failure' : 'failures'}.`;
 
-/** Says why the group is unavailable, if it is. */
+/** Says what to do if so many voters are missing that the others cannot form a quorum. */
+function findLostQuorum(voters: readonly MemberFacts[], quorumSize: number): string | undefined {
+  const ids = voters.filter(({ isMissing }) => isMissing).map(({ id }) => id);
+  const shortfall = quorumSize - (voters.length - ids.length);
+  if (shortfall <= 0) return undefined;
+  const share = shortfall < ids.length ? `at least ${shortfall} of ` : '';
+  const members =
+    ids.length === 1 ? `member ${ids[0]} with its` : `members ${ids.join(', ')} with their`;
+  return (
+    `The quorum is lost. Start ${share}${members} data. If enough members are running, check ` +
+    'their hosts and the network. If the data is gone for good, see ' +
+    'docs/guide/backup.md#a-majority-is-permanently-lost.'
+  );
+}
+
+/** Says why a group that has enough members is unavailable, if it is. */
 function findOutage(
   { leader, noLeaderReason }: GroupFacts,
   voting: readonly MemberFacts[],
