@@ -104,17 +104,16 @@ export class DemoServer {
   }
 
   async #poll(path) {
-    let data = { message: 'No replica is ready.' };
+    let data = { message: 'No member is running. Restart them with the buttons above.' };
     for (const replica of this.#listReady()) {
       const response = await forward(replica, path, readTimeoutMs).catch((error) => ({ error }));
       if (response.status === 200) {
         data = JSON.parse(response.body);
         this.#source = replica;
-        // A removed replica no longer follows the group.
-        if (
-          data.overview.members.some(({ id, role }) => id === replica.id && role !== 'non-member')
-        )
-          break;
+        // A replica that was removed or has stopped no longer follows the group.
+        const { members, state } = data.overview;
+        const isMember = members.some(({ id, role }) => id === replica.id && role !== 'non-member');
+        if (isMember && state !== 'stopped') break;
       }
       replica.usableSinceMs = performance.now();
       // After a second timeout, the page would have given up. Its next poll asks another replica.
@@ -124,7 +123,7 @@ export class DemoServer {
       }
     }
     const { replicas, load } = this.#cluster;
-    const states = replicas.map(({ id, hasExited }) => ({ id, isRunning: !hasExited }));
+    const states = replicas.map((replica) => ({ id: replica.id, state: stateOf(replica) }));
     return json(200, { ...data, demo: { isLoadRunning: load.isRunning, replicas: states } });
   }
 
@@ -151,6 +150,11 @@ async function forward(replica, path, timeoutMs, init = {}) {
     [...response.headers].filter(([name]) => !hopHeaders.includes(name)),
   );
   return { status: response.status, headers, body: await response.text() };
+}
+
+function stateOf({ hasExited, isReady }) {
+  if (hasExited) return 'stopped';
+  return isReady ? 'running' : 'starting';
 }
 
 function parseId(body) {

@@ -13,7 +13,15 @@ interface Confirmation {
   readonly title: string;
   readonly buttonText: string;
   readonly content: ComponentChildren;
+  /** True if `content` explains that the group would refuse the action. */
+  readonly isRefused?: boolean;
   readonly createBody: (form: FormData) => ActionBodies[ActionName];
+}
+
+/** Says why the action cannot succeed now, if it cannot. Only a snapshot needs no quorum. */
+export function findObstacle({ name }: Action, overview: GroupOverview): string | undefined {
+  const isBlocked = name !== 'save-snapshot' && overview.health.kind === 'unavailable';
+  return isBlocked ? 'This action is not possible while the group is unavailable.' : undefined;
 }
 
 export function describeAction(action: Action, overview: GroupOverview): Confirmation {
@@ -58,6 +66,7 @@ export function describeAction(action: Action, overview: GroupOverview): Confirm
         title: `Remove member ${action.id}?`,
         buttonText: 'Remove member',
         content: <Removal id={action.id} overview={overview} />,
+        isRefused: !predictRemoval(action.id, overview).hasQuorum,
         createBody: () => ({ id: action.id }),
       };
   }
@@ -111,6 +120,9 @@ function Addition({ overview }: { overview: GroupOverview }) {
   );
 }
 
+const predictRemoval = (id: number, { members }: GroupOverview) =>
+  predictQuorum(members.filter((member) => member.id !== id));
+
 function Removal({ id, overview }: { id: number; overview: GroupOverview }) {
   return (
     <>
@@ -120,7 +132,7 @@ function Removal({ id, overview }: { id: number; overview: GroupOverview }) {
         {id === overview.self &&
           ' It provides the data on this page, so you may have to open another member’s dashboard.'}
       </p>
-      <Quorum {...predictQuorum(overview.members.filter((member) => member.id !== id))} />
+      <Quorum {...predictRemoval(id, overview)} />
     </>
   );
 }

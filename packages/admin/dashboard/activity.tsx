@@ -1,6 +1,6 @@
 /** The panels that show what is happening in the group: alarms, progress and the timeline. */
 import { useMemo } from 'preact/hooks';
-import type { GroupOverview, MemberOverview, TimelineEvent } from './data.ts';
+import type { DashboardData, GroupOverview, MemberOverview, TimelineEvent } from './data.ts';
 import { Card, Icon, Status } from './elements.tsx';
 import {
   formatAge,
@@ -122,12 +122,20 @@ function fractionOf(done: number, total: number): number {
   return done >= total ? 1 : Math.max(0, done / total);
 }
 
-export function Timeline({ events, nowMs }: { events: readonly TimelineEvent[]; nowMs: number }) {
-  const today = formatDate(nowMs);
+export function Timeline({ data, isStale }: { data: DashboardData; isStale: boolean }) {
+  const lastMs = data.overview.atMs;
+  const today = formatDate(lastMs);
+  const openGap: TimelineEvent = {
+    atMs: lastMs,
+    kind: 'gap',
+    severity: 'warning',
+    message: 'No data since this time.',
+  };
+  const events = isStale ? [openGap, ...data.events] : data.events;
   // Every poll makes a new list, but its events rarely change.
   const items = useMemo(
     () =>
-      events.map(({ atMs, kind, severity, message }) => (
+      events.map(({ atMs, sinceMs, kind, severity, message }) => (
         <li>
           <span
             class={severity === 'warning' ? 'marker warning' : 'marker'}
@@ -138,6 +146,7 @@ export function Timeline({ events, nowMs }: { events: readonly TimelineEvent[]; 
           </span>
           <span>{message}</span>
           <time dateTime={new Date(atMs).toISOString()}>
+            {sinceMs !== undefined && `${formatTime(sinceMs)} – `}
             {formatTime(atMs)}
             {formatDate(atMs) !== today && <small>{formatDate(atMs)}</small>}
           </time>

@@ -14,6 +14,8 @@ export interface DashboardResponse {
 
 /** The last response, and the history that the page has derived from all of them. */
 export interface DashboardData extends DashboardResponse {
+  /** The last ID that the group reported. A replica that waits for its group reports none. */
+  readonly groupId: string | undefined;
   /** The last five minutes, oldest first. */
   readonly samples: readonly Sample[];
   /** Newest first. */
@@ -23,15 +25,20 @@ export interface DashboardData extends DashboardResponse {
 /** One point of the charts. */
 export interface Sample {
   readonly atMs: number;
+  /** True if the page has no data about the time since the previous sample. */
+  readonly followsGap?: boolean;
   readonly leader?: number | undefined;
   /** The measurements by member ID. Members without a recent report are absent. */
   readonly members: Readonly<Record<number, Measurements>>;
 }
 
-/** An entry of the timeline. `atMs` is when the page noticed the change. */
+/** An entry of the timeline. */
 export interface TimelineEvent {
+  /** When the page noticed the change. */
   readonly atMs: number;
-  readonly kind: 'election' | 'snapshot' | 'membership' | 'alarm' | 'connection';
+  /** After a gap in the data, the start of the gap. The change happened between the two times. */
+  readonly sinceMs?: number | undefined;
+  readonly kind: 'election' | 'snapshot' | 'membership' | 'alarm' | 'connection' | 'health' | 'gap';
   readonly severity: 'info' | 'warning';
   /** A sentence that names the member, such as `Member 2 became the leader.` */
   readonly message: string;

@@ -15,6 +15,8 @@ const iconPaths = {
   membership: 'M8 2a3 3 0 1 0 0 6a3 3 0 1 0 0-6M2.5 14c1-5 10-5 11 0',
   connection: 'M2 5h11l-2.5-2.5M14 11H3l2.5 2.5',
   alarm: 'M2.5 11.5h11L12 9V6a4 4 0 0 0-8 0v3zM7 14h2',
+  health: 'M1.5 8h3l2-4.5l3 9l2-4.5h3',
+  gap: 'M5.5 3v10M10.5 3v10',
   theme: `${circle}v13M8 5h5.5M8 8h6.5M8 11h5.5`,
 };
 

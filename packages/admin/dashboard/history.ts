@@ -10,7 +10,8 @@ import type {
   MemberOverview,
   TimelineEvent,
 } from './data.ts';
-import { currentReport } from './membership.ts';
+import { formatAge } from './format.ts';
+import { currentReport, isRunningMember } from './membership.ts';
 import { historyMs } from './samples.ts';
 
 type Change = readonly [TimelineEvent['kind'], TimelineEvent['severity'], message: string];
@@ -18,12 +19,30 @@ type Change = readonly [TimelineEvent['kind'], TimelineEvent['severity'], messag
 /** A limit per kind of event, so that frequent snapshots do not displace the last election. */
 const eventsPerKindMax = 20;
 
+/** Polls are never this far apart, unless the server stalls or the browser's computer sleeps. */
+const intervalMsMax = 6_000;
+
+/** Why the page has missed polls. */
+export type GapCause = 'hidden' | 'failed';
+
+const gapTexts: Readonly<Record<GapCause, string>> = {
+  hidden: 'the page was hidden',
+  failed: 'the page could not reach the group',
+};
+
+/** `gapCauses` is not empty if polls were missed before `response`. */
 export function addToHistory(
-  known: DashboardData | undefined,
+  history: DashboardData | undefined,
   response: DashboardResponse,
+  gapCauses: readonly GapCause[],
 ): DashboardData {
   const { overview } = response;
-  const { atMs, leader } = overview;
+  const { atMs, leader, groupId = history?.groupId } = overview;
+  const isSameGroup =
+    history?.overview.group === overview.group && (history?.groupId ?? groupId) === groupId;
+  const known = isSameGroup ? history : undefined;
+  const lastMs = Math.min(atMs, known?.overview.atMs ?? atMs);
+  const followsGap = known !== undefined && (gapCauses.length > 0 || atMs - lastMs > intervalMsMax);
   const members: Record<number, Measurements> = {};
   for (const member of overview.members) {
     const measurements = currentReport(member)?.measurements;
@@ -31,14 +50,30 @@ export function addToHistory(
   }
   // Later samples come from a clock that was ahead. Drop them, because charts need ascending times.
   const earlier = (known?.samples ?? []).filter((s) => s.atMs < atMs && s.atMs >= atMs - historyMs);
-  const added = [...listChanges(known?.overview, overview)].map(([kind, severity, message]) => {
-    return { atMs, kind, severity, message };
-  });
+  const changes = [...listChanges(known?.overview, overview)];
+  if (followsGap) {
+    const reason = gapCauses.map((cause) => gapTexts[cause]).join(', or ');
+    const message = `No data for ${formatAge(atMs - lastMs)}${reason && `, because ${reason}`}.`;
+    changes.unshift(['gap', gapCauses.includes('failed') ? 'warning' : 'info', message]);
+  }
+  const sinceMs = followsGap ? lastMs : undefined;
+  const added = changes.map(([kind, severity, message]) => ({
+    atMs,
+    sinceMs,
+    kind,
+    severity,
+    message,
+  }));
   const counts: Partial<Record<TimelineEvent['kind'], number>> = {};
   const events = [...added.reverse(), ...(known?.events ?? [])].filter(
     ({ kind }) => (counts[kind] = (counts[kind] ?? 0) + 1) <= eventsPerKindMax,
   );
-  return { ...response, samples: [...earlier, { atMs, leader, members }], events };
+  return {
+    ...response,
+    groupId,
+    samples: [...earlier, { atMs, followsGap, leader, members }],
+    events,
+  };
 }
 
 function* listChanges(before: GroupOverview | undefined, after: GroupOverview): Generator<Change> {
@@ -47,6 +82,12 @@ function* listChanges(before: GroupOverview | undefined, after: GroupOverview): 
     yield leader === undefined
       ? ['election', 'warning', `Member ${self} knows no leader.`]
       : ['election', 'info', `Member ${leader} ${before ? 'became' : 'is'} the leader.`];
+  }
+  const isDown = after.health.kind === 'unavailable';
+  if (isRunningMember(after) && isDown !== (before?.health.kind === 'unavailable')) {
+    yield isDown
+      ? ['health', 'warning', `The group ${before ? 'became' : 'is'} unavailable.`]
+      : ['health', 'info', 'The group became available.'];
   }
   if (before === undefined) return;
   if (configuration > before.configuration) {
@@ -71,6 +112,7 @@ function* listMemberChanges(before: MemberOverview, after: MemberOverview): Gene
   }
   const [old, report] = [before.report, currentReport(after)];
   if (old === undefined || report === undefined) return;
+  if (report.startedAtMs !== old.startedAtMs) yield ['connection', 'info', `${name} restarted.`];
   const slot = report.newestSnapshot?.slot ?? 0;
   if (slot > (old.newestSnapshot?.slot ?? 0))
     yield ['snapshot', 'info', `${name} has a new snapshot of slot ${slot}.`];

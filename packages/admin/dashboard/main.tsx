@@ -3,7 +3,7 @@
  * renders once per poll and has no animations.
  */
 import { render } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { DashboardData } from './data.ts';
 import { ActionDialog } from './action-dialog.tsx';
 import type { Action } from './actions.tsx';
@@ -18,12 +18,16 @@ import { Slots } from './slots.tsx';
 import { Banner, Summary } from './summary.tsx';
 import { useTheme } from './theme.ts';
 
+/** How long the result of an action is shown. */
+const successMs = 8_000;
+const failureMs = 30_000;
+
 function Dashboard() {
   const state = usePolling();
   const [theme, toggleTheme] = useTheme();
   const [action, setAction] = useState<Action>();
   const [outcome, setOutcome] = useState<Outcome>();
-  const { data, demo } = state;
+  const { data, demo, requestedAtMs = 0 } = state;
   const isStale = state.error !== undefined;
   const onAction = (chosen: Action): void => {
     setOutcome(undefined);
@@ -33,24 +37,32 @@ function Dashboard() {
     <>
       <header class="top">
         <Heading data={data} />
+        <Toast outcome={outcome} onDismiss={() => setOutcome(undefined)} />
         <Button onClick={toggleTheme}>
           <Icon name="theme" />
           {theme === 'dark' ? 'Light theme' : 'Dark theme'}
         </Button>
       </header>
       <main>
-        {demo && <DemoControls demo={demo} leader={data?.overview.leader} onOutcome={setOutcome} />}
+        {demo && (
+          <DemoControls
+            demo={demo}
+            requestedAtMs={requestedAtMs}
+            leader={data?.overview.leader}
+            onOutcome={setOutcome}
+          />
+        )}
         <Banner {...state} />
         {data && (
           <div class={isStale ? 'panels stale' : 'panels'}>
             <Summary data={data} />
             <Alarms overview={data.overview} />
             <Members data={data} isStale={isStale} onAction={onAction} />
-            <Progress overview={data.overview} />
             <Charts samples={data.samples} theme={theme} />
+            <Progress overview={data.overview} />
             <div class="columns">
               <Slots overview={data.overview} />
-              <Timeline events={data.events} nowMs={data.overview.atMs} />
+              <Timeline data={data} isStale={isStale} />
             </div>
           </div>
         )}
@@ -58,11 +70,11 @@ function Dashboard() {
           <ActionDialog
             action={action}
             overview={data.overview}
+            isStale={isStale}
             onOutcome={setOutcome}
             onClose={() => setAction(undefined)}
           />
         )}
-        <Toast outcome={outcome} onDismiss={() => setOutcome(undefined)} />
       </main>
     </>
   );
@@ -84,7 +96,12 @@ function Heading({ data }: { data: DashboardData | undefined }) {
   );
 }
 
+/** Has its own place in the header, which stays on screen, so that it covers no button. */
 function Toast({ outcome, onDismiss }: { outcome: Outcome | undefined; onDismiss: () => void }) {
+  useEffect(() => {
+    const timer = outcome && setTimeout(onDismiss, outcome.isSuccess ? successMs : failureMs);
+    return () => clearTimeout(timer);
+  }, [outcome]);
   return (
     <div class="toast" role="status" aria-label="Result">
       {outcome && (

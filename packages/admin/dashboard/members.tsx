@@ -1,6 +1,6 @@
 /** The table of members, with the buttons that open the actions. */
 import type { ActionName, DashboardData, GroupOverview, MemberOverview } from './data.ts';
-import type { Action } from './actions.tsx';
+import { type Action, findObstacle } from './actions.tsx';
 import { Button, Card, Icon, Status } from './elements.tsx';
 import {
   dayMs,
@@ -12,8 +12,7 @@ import {
   unknown,
 } from './format.ts';
 import { currentReport } from './membership.ts';
-import { describeRelease } from './releases.ts';
-import { describeVersions } from './versions.ts';
+import { describeVersions, type VersionPart } from './versions.ts';
 
 const expiryWarningMs = 30 * dayMs;
 
@@ -31,12 +30,15 @@ interface CellProps {
 const columns = Object.entries({ Role, Health, Lag, Version, Disk, Snapshot, Certificate });
 const rowActions: readonly ActionName[] = ['transfer-leadership', 'remove-member'];
 
+const isOffered = (action: Action, { data, isStale }: Props): boolean =>
+  !isStale && findObstacle(action, data.overview) === undefined;
+
 export function Members(props: Props) {
   const { overview, actions } = props.data;
   const hasRowActions = rowActions.some((name) => actions.includes(name));
   const button = (name: 'save-snapshot' | 'add-member', text: string) =>
     actions.includes(name) && (
-      <Button isDisabled={props.isStale} onClick={() => props.onAction({ name })}>
+      <Button isDisabled={!isOffered({ name }, props)} onClick={() => props.onAction({ name })}>
         {text}
       </Button>
     );
@@ -91,7 +93,7 @@ function RowActions(props: Props & { member: MemberOverview }) {
         {data.actions.includes('transfer-leadership') && (
           <Button
             label={`Make leader: member ${id}`}
-            isDisabled={props.isStale || !canTakeOver}
+            isDisabled={!canTakeOver || !isOffered({ name: 'transfer-leadership', id }, props)}
             onClick={() => onAction({ name: 'transfer-leadership', id })}
           >
             Make leader
@@ -100,7 +102,7 @@ function RowActions(props: Props & { member: MemberOverview }) {
         {data.actions.includes('remove-member') && (
           <Button
             label={`Remove member ${id}`}
-            isDisabled={props.isStale || role === 'non-member'}
+            isDisabled={role === 'non-member' || !isOffered({ name: 'remove-member', id }, props)}
             onClick={() => onAction({ name: 'remove-member', id })}
           >
             Remove
@@ -138,7 +140,9 @@ function Health({ member, overview }: CellProps) {
       <>
         <Status tone="bad">Unreachable</Status>
         {age}
-        <small>{member.lastError}</small>
+        <small class="line" title={member.lastError}>
+          {member.lastError}
+        </small>
       </>
     );
   if (problem !== undefined)
@@ -176,19 +180,24 @@ function Lag({ member: { lagSlots, catchUp } }: CellProps) {
   );
 }
 
+/** Takes two lines, which may cut off the last parts. The tooltip has them all. */
 function Version({ member, overview }: CellProps) {
-  const { applicationVersion } = member;
-  const [first = unknown, ...rest] = describeVersions(member, overview.members);
-  const release = describeRelease(member, overview);
+  const parts = describeVersions(member, overview);
+  const [first, ...rest] = parts;
+  if (first === undefined) return unknown;
+  const show = ({ isOutlier, text }: VersionPart) =>
+    isOutlier ? (
+      <mark class="warning">
+        <Icon name="warning" /> {text}
+      </mark>
+    ) : (
+      text
+    );
   return (
-    <>
-      {first}
-      {rest.map((text) => (
-        <small key={text}>{text}</small>
-      ))}
-      {release !== undefined && <small>{release}</small>}
-      {applicationVersion !== undefined && <small>application {applicationVersion}</small>}
-    </>
+    <div title={parts.map(({ text }) => text).join('\n')}>
+      <div class="line">{show(first)}</div>
+      <small class="line">{rest.map((part, i) => [i > 0 && ' · ', show(part)])}</small>
+    </div>
   );
 }
 

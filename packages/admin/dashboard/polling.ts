@@ -2,18 +2,21 @@
 import { useEffect, useState } from 'preact/hooks';
 import { get, RequestError } from './api.ts';
 import type { DashboardData, DashboardResponse } from './data.ts';
-import { addToHistory } from './history.ts';
+import { addToHistory, type GapCause } from './history.ts';
 
 const intervalMs = 1_000;
 /** Drawing the page costs far more than answering it, and a healthy group needs less attention. */
 const healthyIntervalMs = 2_000;
-/** A response takes up to two seconds if the group was quiescent. */
-const staleAfterMs = 3_000;
+/** A response takes up to 3.5 seconds if the member has to gather new evidence for its verdict. */
+const staleAfterMs = 4_000;
 
 /** Only the proxy of the local demo (`npm start`) adds this to its responses. */
 export interface Demo {
   readonly isLoadRunning: boolean;
-  readonly replicas: readonly { readonly id: number; readonly isRunning: boolean }[];
+  readonly replicas: readonly {
+    readonly id: number;
+    readonly state: 'stopped' | 'starting' | 'running';
+  }[];
 }
 
 /** The demo sends a `message` instead of data if no replica responds. */
@@ -24,6 +27,8 @@ export interface PollState {
   readonly data?: DashboardData;
   readonly receivedAtMs?: number;
   readonly demo?: Demo | undefined;
+  /** When `demo` was requested, by `performance.now()`. */
+  readonly requestedAtMs?: number;
   /** If present, `data` is stale. */
   readonly error?: RequestError;
 }
@@ -36,16 +41,20 @@ export function usePolling(): PollState {
 
 async function pollWhilePageIsOpen(publish: (state: PollState) => void): Promise<void> {
   let state: PollState = {};
+  const gapCauses = new Set<GapCause>();
   // After a 401, each further request would make the browser ask for a password again.
   while (state.error?.status !== 401) {
     while (document.hidden) {
+      gapCauses.add('hidden');
       await new Promise((resolve) => addEventListener('visibilitychange', resolve, { once: true }));
     }
     const startedAtMs = performance.now();
     const staleTimer = setTimeout(() => {
       publish({ ...state, error: new RequestError('The server is not responding.') });
     }, staleAfterMs);
-    state = await poll(state);
+    state = { ...(await poll(state, [...gapCauses])), requestedAtMs: startedAtMs };
+    if (state.error === undefined) gapCauses.clear();
+    else gapCauses.add('failed');
     clearTimeout(staleTimer);
     publish(state);
     const isHealthy = state.error === undefined && state.data?.overview.health.kind === 'healthy';
@@ -54,14 +63,14 @@ async function pollWhilePageIsOpen(publish: (state: PollState) => void): Promise
   }
 }
 
-async function poll(state: PollState): Promise<PollState> {
+async function poll(state: PollState, gapCauses: readonly GapCause[]): Promise<PollState> {
   try {
     const response = await get<PollResponse>('api/dashboard');
     const { demo } = response;
     if (!('overview' in response)) {
       return { ...state, demo, error: new RequestError(response.message) };
     }
-    return { data: addToHistory(state.data, response), receivedAtMs: Date.now(), demo };
+    return { data: addToHistory(state.data, response, gapCauses), receivedAtMs: Date.now(), demo };
   } catch (error) {
     return { ...state, demo: undefined, error: error as RequestError };
   }

@@ -2,16 +2,12 @@
 import type { Measurements, Percentiles, Sample } from './data.ts';
 
 export const historyMs = 300_000;
-/** A chart's line is interrupted between samples that are further apart than this. */
-const gapMs = 3_500;
 
 /** Inserts an empty sample wherever samples are missing. */
 export function markGaps(samples: readonly Sample[]): Sample[] {
   return samples.flatMap((sample, i) => {
     const previousMs = samples[i - 1]?.atMs ?? sample.atMs;
-    return sample.atMs - previousMs > gapMs
-      ? [{ atMs: previousMs + 1, members: {} }, sample]
-      : sample;
+    return sample.followsGap && i > 0 ? [{ atMs: previousMs + 1, members: {} }, sample] : sample;
   });
 }
 
@@ -38,8 +34,10 @@ export function slowestFsyncMs(sample: Sample, percentile: keyof Percentiles): n
   return slowest;
 }
 
-/** Returns the first sample of each new leader. */
+/** Returns the first sample of each new leader, except after a gap, which hides the true time. */
 export function findLeaderChanges(samples: readonly Sample[]): Sample[] {
   const led = samples.filter(({ leader }) => leader !== undefined);
-  return led.filter(({ leader }, i) => i > 0 && leader !== led[i - 1]?.leader);
+  return led.filter(
+    ({ followsGap, leader }, i) => i > 0 && !followsGap && leader !== led[i - 1]?.leader,
+  );
 }

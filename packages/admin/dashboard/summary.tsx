@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import type { DashboardData } from './data.ts';
 import { Notice, type Tone } from './elements.tsx';
 import { formatCount, formatDuration, formatInteger, formatTime } from './format.ts';
+import { isRunningMember } from './membership.ts';
 import type { PollState } from './polling.ts';
 import { leaderMeasurements, throughput } from './samples.ts';
 
@@ -28,15 +29,23 @@ export function Banner(state: PollState) {
   );
 }
 
-function describeState({ data, error, receivedAtMs }: PollState): {
+function describeState({ data, demo, error, receivedAtMs }: PollState): {
   tone: Tone;
   title: string;
   message: string;
 } {
   if (error === undefined) {
     if (data === undefined) return { tone: 'neutral', title: 'Loading', message: '' };
-    const { kind, message } = data.overview.health;
-    return { ...healthLabels[kind], message };
+    const { configuration, health, self, state } = data.overview;
+    if (configuration === 0 || isRunningMember(data.overview))
+      return { ...healthLabels[health.kind], message: health.message };
+    const reason =
+      state === 'stopped' ? health.message : `Replica ${self} is not a member of the group.`;
+    return {
+      tone: 'warning',
+      title: 'No verdict',
+      message: `${reason} Open another member’s dashboard.`,
+    };
   }
   const age =
     receivedAtMs === undefined
@@ -47,7 +56,15 @@ function describeState({ data, error, receivedAtMs }: PollState): {
     return { tone: 'bad', title: 'Not signed in', message: `${message} Reload to sign in.` };
   }
   if (error.status === 403) return { tone: 'bad', title: 'Access denied', message };
-  return { tone: 'bad', title: data ? 'Stale data' : 'No data', message: `${message} Retrying.` };
+  const isSilent = data !== undefined && demo === undefined && error.status === undefined;
+  const advice = isSilent
+    ? ` If member ${data.overview.self} is down, open another member’s dashboard.`
+    : '';
+  return {
+    tone: 'bad',
+    title: data ? 'Stale data' : 'No data',
+    message: `${message} Retrying.${advice}`,
+  };
 }
 
 export function Summary({ data: { overview, samples } }: { data: DashboardData }) {

@@ -176,13 +176,20 @@ describe('the admin port of a server', () => {
     expect(ui.errors).toEqual([]);
 
     await ui.button('Remove member 1').click();
-    await ui.button('Remove member').click();
-    expect(await ui.dialog.getByRole('alert').innerText()).toContain('voter');
+    await ui.dialog.getByText('A group needs at least one voter.').waitFor();
+    expect(await ui.button('Remove member').isDisabled()).toBe(true);
+    await ui.button('Cancel').click();
+    await ui.button('Add member').click();
+    await ui.dialog.getByLabel('ID', { exact: true }).fill('1');
+    await ui.dialog.getByLabel('Peer address').fill('127.0.0.1:1');
+    await ui.dialog.getByRole('button', { name: 'Add member' }).click();
+    expect(await ui.dialog.getByRole('alert').innerText()).toContain('already');
     await ui.page.keyboard.press('Escape');
 
     server.signal('SIGSTOP');
     context.onTestFinished(() => server.signal('SIGCONT'));
     await ui.waitForBanner('Stale data');
+    await ui.banner.getByText('If member 1 is down, open another member’s dashboard.').waitFor();
     expect(await ui.button('Save snapshot').isDisabled()).toBe(true);
     server.signal('SIGCONT');
     await ui.waitForBanner('Healthy');
