@@ -122,7 +122,7 @@ test('a deploy says what it is waiting for', () => {
   expect(listDeploys({ release: { active: 'a', waitsFor: [] } })).toEqual([]);
 });
 
-test('a member shows RSL, its runtime, and first the versions in which current reports differ', () => {
+test('a member shows first the versions that differ, and marks those of a minority', () => {
   const memberOf = (log: string, node: string, isReachable: boolean) => {
     const packages = { '@rsl/core': '1.4.0', '@rsl/log-file': log, '@rsl/node': node };
     const report = { version: '7', versions: { runtime: 'Node 22.11.0', packages } };

@@ -11,7 +11,7 @@ import type { GroupOverview, MemberOverview, MemberReport } from './overview.ts'
 /** How long to wait for reports, unless the links are slow. The next overview shows a late one. */
 const reportWaitMs = 1_000;
 const staleAfterMs = 4_000;
-/** A check takes up to two seconds, unless the timeouts have grown. A page must not wait for that. */
+/** A check takes up to 2 s, or far longer if the timeouts have grown. That would stall a page. */
 const confirmationMsMax = 2_500;
 /** For this long, a verdict that has been returned needs no further confirmation. */
 const confirmedForMs = 10_000;
@@ -71,8 +71,8 @@ export class GroupMonitor {
 
   /**
    * Has the verdict of `checkHealth` for `new` evidence. For `recent` evidence it has the verdict
-   * of `status`, unless that has just become worse, or the group is quiescent and so has gathered no
-   * evidence. Never rejects.
+   * of `status`, unless that has just become worse, or the group is quiescent and so has gathered
+   * no evidence. Never rejects.
    */
   async overview(evidence: 'new' | 'recent'): Promise<GroupOverview> {
     const { replica } = this.#target;
