@@ -37,7 +37,7 @@ export function explainMissingRelease(
   if (!isRslError(error, 'RSL_RELEASE_MISSING')) return error;
   const id = /needs release (\w+)/.exec(error.message)?.[1];
   if (id === undefined) return error;
-  const force = 'To run the code of --machine in its place, unverified, add --use-machine';
+  const force = 'To run the code of --machine in its place, add --use-machine';
   error.message =
     releases === undefined
       ? `the archive needs release ${id}, which is not the code of --machine; pass --releases ` +

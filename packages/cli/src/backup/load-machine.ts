@@ -4,13 +4,17 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
 import { type Machine, withReleases } from '@rsl/node';
-import { loadStoredMachine, withOwnCodeOnly, withReadOnlyCopies } from '@rsl/releases/internal';
+import {
+  loadStoredMachine,
+  withOwnCodeAsFallback,
+  withReadOnlyCopies,
+} from '@rsl/releases/internal';
 import { importSqliteStore } from './sqlite-store.ts';
 
 export interface MachineOptions {
   /** The path of a module that exports the machine. */
   readonly machine?: string;
-  /** Runs that module in place of every release. */
+  /** Runs that module in place of each release that the `CodeSource` lacks. */
   readonly useMachine?: boolean;
   readonly store?: 'sqlite';
 }
@@ -44,7 +48,9 @@ export async function loadMachine(
   if (has(exported.machine, 'execute')) return exported.machine as StateMachine;
   const given = exported.machine as Machine;
   const withStored = () => (directory ? withReleases(given, directory) : withReadOnlyCopies(given));
-  const machine = await (useMachine === true ? withOwnCodeOnly(given) : withStored());
+  const machine = await (useMachine === true
+    ? withOwnCodeAsFallback(given, directory)
+    : withStored());
   return instantiate(machine, exported.store);
 }
 

@@ -78,7 +78,7 @@ function addReplay(root: Command, builtIn: BuiltInMachine | undefined): void {
   if (builtIn === undefined) {
     command
       .option('--releases <directory>', 'code that --archive may run, such as its own `releases`')
-      .option('--use-machine', 'run --machine in place of the stored releases, unverified', false)
+      .option('--use-machine', 'run --machine in place of the stored releases', false)
       .option('--without <id>', 'call to leave out, from `history` (repeatable)', collectCallId)
       .option('--yes', 'do not ask for confirmation of --without', false);
   }

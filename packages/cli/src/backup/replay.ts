@@ -18,6 +18,7 @@ import {
   withProgress,
 } from '../common/progress.ts';
 import { archiveCodeOf, explainMissingRelease } from './archive-code.ts';
+import { explainForcedMismatch, withForcedCode } from './forced-code.ts';
 import { type CodeSource, loadMachine, type MachineOptions } from './load-machine.ts';
 import { withScratchFolder } from './scratch-folder.ts';
 import { rethrowWrongId, withoutCalls, type WithoutOptions } from './without-calls.ts';
@@ -171,11 +172,15 @@ async function execute(
   // A replay needs an empty store, so each one gets a new directory.
   const fallbacks = [...(range.to === undefined ? [] : [dirname(range.to)]), ...scratchParents];
   await withScratchFolder(fallbacks, async (getScratch) => {
-    const load = (): Promise<StateMachine> => {
+    const load = (from = code): Promise<StateMachine> => {
       let folder: string | undefined;
-      return loadMachine(options, code, () => (folder ??= mkdtempSync(join(getScratch(), 'x'))));
+      return loadMachine(options, from, () => (folder ??= mkdtempSync(join(getScratch(), 'x'))));
     };
-    const changes = options.without && (await withoutCalls(options, range, load));
+    const changes = options.without
+      ? await withoutCalls(options, range, load)
+      : useMachine
+        ? await withForcedCode(await load({ ...code, releases: undefined }), load)
+        : undefined;
     const { describe, stateMachine }: ReturnType<BuiltInMachine> = builtIn?.() ?? {
       stateMachine: changes?.stateMachine ?? (await load()),
     };
@@ -192,10 +197,9 @@ async function execute(
         if (note !== undefined) printToStderr(`${programName}: ${note}`);
         return use({ ...result, counts: describe?.() ?? {} });
       },
-      ...(useMachine && { verifies: false, forbidsMigrations: true }),
       ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
       ...(snapshots !== undefined && { snapshots }),
-    }).catch(rethrowWrongId);
+    }).catch((error: unknown) => rethrowWrongId(useMachine ? explainForcedMismatch(error) : error));
   });
 }
 
@@ -208,11 +212,7 @@ function describeCode(options: MachineOptions, result: ReplayResult, own: string
     const reason = `because the state is a copy of the snapshot of slot ${slot}`;
     return `${machine} has executed no slot, ${reason}; see \`rsl replay --start-through\``;
   }
-  if (useMachine === true)
-    return (
-      `${machine} has executed the slots ${from + 1} to ${slot}, unverified. If it creates other ` +
-      'timers or effects than the original code, check the pending ones with `rsl export`'
-    );
+  if (useMachine === true) return `${machine} has executed the slots ${from + 1} to ${slot}`;
   const stored = releases.filter((id) => id !== own);
   if (stored.length === 0) return undefined;
   const extent = stored.length === releases.length ? 'the slots' : 'some slots';

@@ -98,6 +98,48 @@ test('an archive restores a time, and so does the archive of the restored group'
   }
 }, 240_000);
 
+const notifying = (body: string): string => `
+import { defineMachine, effect } from '@rsl/node';
+export const machine = defineMachine({
+  module: import.meta.url,
+  state: () => ({}),
+  effects: { notify: effect() },
+  commands: { charge(_, n, { effects }) { ${body} } },
+});`;
+
+const deliverBoth = `
+import { setTimeout as sleep } from 'node:timers/promises';
+import { silentLogger as logger, startNode } from '@rsl/node';
+import { machine } from './machine.js';
+const node = await startNode({ machine, logger, dataDir: 'data', effects: { async notify() {} } });
+for (const n of [1, 2]) await node.commands.charge(n);
+while (node.status().effects[0].pending > 0) await sleep(20);
+await node.commands.charge(0);
+await node.close();`;
+
+test('forced code leaves pending only the effects that were never delivered', async () => {
+  const { app, rsl } = await createApp();
+  app.write({
+    'main.js': deliverBoth,
+    'machine.js': notifying('if (n > 0) effects.notify(n);'),
+    'fixed.js': notifying('if (n > 0) effects.notify(-n), effects.notify(n);'),
+  });
+  await app.exec('main.js');
+  const force = 'replay --data data --machine fixed.js --use-machine';
+  expect(await rsl(`${force} --to fixed`)).toMatchObject({ code: 0 });
+  const { work } = JSON.parse((await rsl('export fixed')).stdout);
+  expect(work).toMatchObject([{ args: -1 }, { args: -2 }]);
+
+  fs.rmSync(join(app.folder, 'data/releases'), { recursive: true });
+  const { code, stderr } = await rsl(force);
+  expect({ code, stderr }).toMatchObject(refusal(1, 'needs the original code'));
+  const override = /--accept-mismatch-at \d+/.exec(stderr)?.[0];
+  expect(await rsl(`${force} ${override}`)).toMatchObject({ code: 0 });
+  expect(await rsl('replay --data data --machine machine.js --use-machine')).toMatchObject({
+    code: 0,
+  });
+}, 240_000);
+
 test('a replay names its code, forces it on request, and skips no executed slot', async () => {
   const { app, replay, rsl, run } = await createApp();
   const { slot } = await run(machineSource(100));

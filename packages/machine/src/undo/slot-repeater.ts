@@ -1,7 +1,8 @@
 /**
  * Makes one instance of a machine repeat the calls that the *original* instance has just run,
  * except for those that are left out, and those that have failed there. A failed call stays failed,
- * because its caller or an operator may have retried it.
+ * because its caller or an operator may have retried it. Only other code, which may be the fix, runs
+ * a command whose handler has thrown.
  */
 import type { Slot } from '@rsl/core';
 import { type HeapElement, PriorityQueue } from '@rsl/scheduling';
@@ -26,8 +27,12 @@ interface RepeaterOptions {
   readonly leftOut: ReadonlySet<string>;
   /** The first slot with a call that is left out. */
   readonly firstSlot: Slot;
+  readonly hasOtherCode: boolean;
   readonly onDifference: (difference: CallDifference) => void;
 }
+
+/** The errors of a command that say nothing about its code, and after which callers retry. */
+const refusalCodes: readonly string[] = ['RSL_OVERLOADED', 'RSL_SLOT_SKIPPED'];
 
 type DueTime = HeapElement & Pick<WorkItem, 'dueAtMs' | 'id'>;
 
@@ -46,7 +51,7 @@ export class SlotRepeater implements CallObserver, CallChooser, WorkTracer {
   #changedIds: number[] = [];
   /** The index in the original's calls from which to look for the next command's call. */
   #nextIndex = 0;
-  /** The original run of the current call, unless that is a timer which only runs here. */
+  /** The original run of the current call, unless that call only runs here. */
   #before: RecordedCall | undefined;
   #args: unknown;
 
@@ -91,32 +96,40 @@ export class SlotRepeater implements CallObserver, CallChooser, WorkTracer {
   }
 
   /** Returns false if the call must not be repeated. */
-  tryBegin(before: RecordedCall, args: unknown): boolean {
+  tryBegin(before: RecordedCall | undefined, args: unknown): boolean {
     this.#before = before;
-    if (before.error !== undefined) return false;
-    const { firstSlot, leftOut } = this.#options;
+    if (before === undefined) return true;
+    const { firstSlot, hasOtherCode, leftOut } = this.#options;
+    if (before.error !== undefined)
+      return (
+        hasOtherCode && before.call.kind === 'call' && !refusalCodes.includes(before.error.code)
+      );
     if (before.call.slot < firstSlot || !leftOut.has(idOf(before.call))) return true;
     this.#reportUnrun(before, args);
     return false;
   }
 
   onStart(call: ObservedCall): void {
-    const { calls } = this.#options.recorder;
-    if (call.kind === 'call') {
-      while (
-        calls[this.#nextIndex]?.call.timer ||
-        calls[this.#nextIndex]?.call.kind === 'migration'
-      )
-        this.#nextIndex += 1;
-      this.#before = calls[this.#nextIndex++];
-    }
+    if (call.kind === 'call') this.#before = this.#findOriginal(call);
     this.#args = call.slot < this.#options.firstSlot ? undefined : copyOf(call.args);
     this.#ids.beginCall(this.#before?.added ?? []);
     this.#own.onStart(call);
   }
 
+  /** Goes by the offset, because a command that an instance lacks starts no call there. */
+  #findOriginal({ offset }: ObservedCall): RecordedCall | undefined {
+    const { calls } = this.#options.recorder;
+    for (; this.#nextIndex < calls.length; this.#nextIndex += 1) {
+      const found = calls[this.#nextIndex] as RecordedCall;
+      if (found.call.kind === 'call' && found.call.offset >= offset)
+        return found.call.offset === offset ? found : undefined;
+    }
+    return undefined;
+  }
+
+  /** A command that the original lacks stays refused. */
   mayRun(): boolean {
-    return this.tryBegin(this.#before as RecordedCall, this.#args);
+    return this.#before !== undefined && this.tryBegin(this.#before, this.#args);
   }
 
   /** Call before this instance creates the items that the original has created outside of calls. */
@@ -155,7 +168,8 @@ export class SlotRepeater implements CallObserver, CallChooser, WorkTracer {
   }
 
   #reportUnrun(before: RecordedCall, args: unknown): void {
-    const { kind, name } = before.call;
+    const { kind, name, slot } = before.call;
+    if (slot < this.#options.firstSlot) return;
     const outcomes = { before: outcomeOf(before), after: null };
     this.#options.onDifference({ id: idOf(before.call), kind, name, args, ...outcomes });
   }

@@ -1,6 +1,7 @@
 /**
- * Replays a log without some of its calls. It executes each slot on two instances of a machine: the
- * *original*, which the replay verifies, and then the *altered* one, whose state is saved.
+ * Replays a log without some of its calls, or with other code. It executes each slot on two
+ * instances of a machine: the *original*, which the replay verifies, and then the *altered* one,
+ * whose state is saved.
  */
 import {
   type Batch,
@@ -26,6 +27,8 @@ export interface UndoOptions {
   readonly callIds: readonly string[];
   /** Receives each of those calls, and each later one that turns out differently. */
   readonly onDifference: (difference: CallDifference) => void;
+  /** True if the altered instance has corrected code. It then runs the commands that failed too. */
+  readonly hasOtherCode?: boolean;
 }
 
 /** The callers were given the original's results, so those are the ones that sessions keep. */
@@ -36,7 +39,7 @@ export class UndoingMachine implements StateMachine {
   readonly releases: Releases;
   readonly runtimeParts: readonly string[];
   declare readonly open?: NonNullable<StateMachine['open']>;
-  /** The first slot that is altered. A replay must start before it. */
+  /** The first slot with a call to leave out, or Infinity. A replay must start before it. */
   readonly firstSlot: Slot;
   readonly #option: string;
   readonly #original: RunningMachine;
@@ -46,9 +49,9 @@ export class UndoingMachine implements StateMachine {
   /** The IDs of the calls to leave out that have not come yet, by slot. */
   readonly #awaited = new Map<Slot, string[]>();
 
-  /** Both instances must be new ones of the same machine. */
+  /** Both instances must be new ones, and of the same machine unless `hasOtherCode` is set. */
   constructor(original: StateMachine, altered: StateMachine, options: UndoOptions) {
-    const { callIds, onDifference, option } = options;
+    const { callIds, hasOtherCode = false, onDifference, option } = options;
     if (!(original instanceof RunningMachine && altered instanceof RunningMachine))
       throw new InvalidOptionError(option, 'needs a machine from defineMachine');
     for (const id of callIds) {
@@ -59,7 +62,8 @@ export class UndoingMachine implements StateMachine {
     }
     const firstSlot = (this.firstSlot = Math.min(...this.#awaited.keys()));
     const recorder = (this.#recorder = new SlotRecorder(original, firstSlot));
-    const settings = { original, recorder, firstSlot, onDifference, leftOut: new Set(callIds) };
+    const leftOut = new Set(callIds);
+    const settings = { original, recorder, firstSlot, hasOtherCode, leftOut, onDifference };
     this.#repeater = new SlotRepeater(altered, settings);
     original.calls.observer = original.work.tracer = recorder;
     altered.calls.observer = altered.calls.chooser = altered.work.tracer = this.#repeater;
@@ -117,9 +121,10 @@ export class UndoingMachine implements StateMachine {
     const { calls } = this.#recorder;
     const [callCount, { nextId }] = [calls.length, this.#original.work];
     this.#original.sessionEnded(session, context);
-    const hasRun = calls.length > callCount && this.#lastCall.error === undefined;
-    if (!hasRun) this.#repeater.copyItem(nextId);
-    else if (this.#repeater.tryBegin(this.#lastCall, session))
+    const before = calls[callCount]; // Undefined if the hook must wait, or the original has none.
+    const hasRun = before !== undefined && before.error === undefined;
+    if (!hasRun && this.#original.work.items.has(nextId)) this.#repeater.copyItem(nextId);
+    else if (this.#repeater.tryBegin(before, session))
       this.#altered.sessionEnded(session, { ...context, quotas: undefined });
   }
 

@@ -1,9 +1,9 @@
-/** Replays a real node's log without one call, and checks what becomes of the later calls. */
+/** Replays a real node's log without one call, or with other code, and checks the later calls. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openDecidedLog } from '@rsl/log-file/inspect';
-import { UndoingMachine } from '@rsl/machine/internal';
+import { definitionOf, UndoingMachine, withCopies } from '@rsl/machine/internal';
 import { replay } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import {
@@ -69,6 +69,15 @@ const billing = defineMachine({
   queries: { all: (state) => state },
 });
 
+/** Returns `billing` with other commands, which run in place of every release. */
+function fixedBilling(commands: object) {
+  const original = definitionOf(billing);
+  const entries = Object.entries({ ...original.commands, ...commands }).filter(([, run]) => run);
+  const definition = { ...original, commands: Object.fromEntries(entries) };
+  const release = { definition, kind: 'imported' } as const;
+  return withCopies(billing, { own: 'own', ids: ['own'], load: () => release, async store() {} });
+}
+
 /** Effects whose text contains "stuck" keep failing until the restore. */
 async function start() {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-undo-'));
@@ -91,12 +100,13 @@ async function start() {
     return { node, sent, drain };
   };
   const original = await open('data', true);
-  async function undo(...callIds: string[]) {
+  async function repair(callIds: string[], fixed?: typeof billing) {
     await original.drain();
     const before = await original.node.queries.all();
     await original.node.close();
     const differences: unknown[] = [];
-    const stateMachine = new UndoingMachine(billing.create(), billing.create(), {
+    const stateMachine = new UndoingMachine(billing.create(), (fixed ?? billing).create(), {
+      hasOtherCode: fixed !== undefined,
       option: 'without',
       callIds,
       onDifference: (difference) => differences.push(difference),
@@ -111,7 +121,9 @@ async function start() {
   }
   const sees = (text: string) =>
     vi.waitFor(() => expect(original.sent.has(text)).toBe(true), 20_000);
-  return { ...original, commands: original.node.commands, sees, undo };
+  const undo = (...callIds: string[]) => repair(callIds);
+  const fix = (commands: object) => repair([], fixedBilling(commands));
+  return { ...original, commands: original.node.commands, sees, undo, fix };
 }
 
 test('keeps pending effects with their IDs, and sends no delivered one again', async () => {
@@ -207,6 +219,32 @@ test.each([
   ]);
   const slot = Number.parseInt(id, 10);
   await expect(undo(idOf(slot))).rejects.toThrow(message);
+});
+
+test('other code keeps the IDs of work, and runs a failed command unless it was overload', async () => {
+  const { commands, fix, node, sent } = await start();
+  await expect(commands.charge(['a', 70])).rejects.toMatchObject({ code: 'no-credit' });
+  await Promise.all([commands.breakHook('x'), commands.set(['delivered', 5])]);
+  await commands.set(['stuck', 5]);
+  await commands.plan(['later', 3_600_000]);
+  await Promise.allSettled([1, 2, 3, 4].map((n) => commands.count(n)));
+  await (await node.replica.openSession()).close();
+  await vi.waitFor(async () => expect((await node.queries.all()).seen).toHaveLength(3), 20_000);
+  const { after, before, differences, resent } = await fix({
+    breakHook: undefined,
+    count: ({ seen }: any, n: number) => void seen.push(-n),
+    charge({ credit }: any, [name, cents]: [string, number], { effects }: any) {
+      credit.set(name, -cents);
+      effects.webhook(`overdrawn ${name}`);
+    },
+  });
+  expect(after.credit.get('a')).toBe(-70);
+  expect(after.seen).toEqual([-1, -2, before.seen[2]]);
+  expect(after.timers).toEqual(before.timers);
+  expect([...resent.keys()].sort()).toEqual(['overdrawn a', 'set stuck']);
+  expect(resent.get('set stuck')).toBe(sent.get('set stuck'));
+  expect([...sent.values()]).not.toContain(resent.get('overdrawn a'));
+  expect(differences).toEqual([]);
 });
 
 test('the stream shows timers, deploys and failed calls, also in a multicall', async () => {
