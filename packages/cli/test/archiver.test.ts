@@ -16,10 +16,11 @@ test('reports the margin by the limit that is reached first, and again once it h
   const margin = new DowntimeMargin();
   const poll = (slots: number, bytes: number, nowMs: number) => {
     margin.add(slots, bytes);
-    return margin.poll({ slots: 1_000, bytes: 10_000 }, nowMs);
+    return margin.poll({ slots: 1_000, bytes: 10_000, ms: 60_000 }, nowMs);
   };
   expect(poll(1e6, 1e6, 0)).toBeUndefined(); // Catching up says nothing about the rate.
-  expect(poll(100, 100, 5_000)).toMatch('at least 50 s');
-  expect(poll(150, 100, 10_000)).toBeUndefined();
-  expect(poll(1, 5_000, 15_000)).toMatch('at least 10 s');
+  expect(poll(1, 1, 5_000)).toBeUndefined();
+  expect(poll(100, 100, 10_000)).toMatch('at least 50 s');
+  expect(poll(150, 100, 15_000)).toBeUndefined();
+  expect(poll(1, 5_000, 20_000)).toMatch('at least 10 s');
 });

@@ -148,6 +148,8 @@ export type SnapshotResponse =
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
   /** A `saveNow` call has succeeded. Used only to manage a disk that also holds the log. */
   | { readonly kind: 'manual-save-done' }
+  /** The user has called `retainLogFrom`. */
+  | { readonly kind: 'retain-log'; readonly from: Slot }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }
   /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */

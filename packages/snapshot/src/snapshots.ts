@@ -2,6 +2,7 @@
 import { type Factory, type GroupId, InvalidOptionError, RslError, type Slot } from '@rsl/core';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
 import {
+  checkInteger,
   checkOptionNames,
   coreModuleUrl,
   type OpenContext,
@@ -60,8 +61,13 @@ export interface Snapshots extends SnapshotsPart {
   readonly isSavingPaused: boolean;
   /** The store's `location`, such as its directory. */
   readonly location: string | undefined;
-  /** The options `retainSlots` and `retainBytes`. */
-  readonly retainedLog: { readonly slots: number; readonly bytes: number };
+  /**
+   * Retains the log from `slot` on for an archiver, within `retainedLog` and while the disk has
+   * room. Each call replaces the previous one, and a restart forgets it.
+   */
+  retainLogFrom(slot: Slot): void;
+  /** The limits of `retainLogFrom`: `retainSlotsMax`, `retainBytesMax`, and how long it lasts. */
+  readonly retainedLog: { readonly slots: number; readonly bytes: number; readonly ms: number };
   /** The complete, durable snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /** The operations in progress, at most one of each kind. */
@@ -148,7 +154,8 @@ class SnapshotsImpl implements Snapshots {
     const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#store = store;
     this.#options = options;
-    this.retainedLog = { slots: protocol.retainSlots, bytes: protocol.retainBytes };
+    const { retainArchiveMs, retainBytesMax, retainSlotsMax } = protocol;
+    this.retainedLog = { slots: retainSlotsMax, bytes: retainBytesMax, ms: retainArchiveMs };
     this.wrapper = {
       ...snapshotsWorkerEntry(protocol),
       remote: { module, name: 'snapshotsWorkerEntry', options: protocol },
@@ -183,6 +190,11 @@ class SnapshotsImpl implements Snapshots {
     if (typeof meta?.digest !== 'string')
       throw new InvalidOptionError('meta', 'expected an item of `list`');
     return this.#runningService.open(meta);
+  }
+
+  retainLogFrom(slot: Slot): void {
+    checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
+    this.#runningService.retainLogFrom(slot);
   }
 
   pauseSaving(): void {

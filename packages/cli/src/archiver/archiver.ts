@@ -1,6 +1,6 @@
 /**
  * Keeps an archive up to date. Once a second, it asks a member how far the group is, and copies the
- * new releases and slots. The members keep nothing for it, so the group never waits.
+ * new releases and slots. That member retains the missing slots for a while, but never waits.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isRslError, RslError, type Slot } from '@rsl/core';
@@ -132,7 +132,7 @@ export class Archiver {
     if (this.#nextSource !== undefined) this.#setSource(this.#nextSource);
     this.#nextSource = undefined;
     const [source, slot] = [this.#source, writer.lastSlot + 1];
-    const status = source && (await statusUnlessSlow(source));
+    const status = source && (await statusUnlessSlow(source, slot));
     if (source && status && finder.hasSlot({ source, status }, slot)) return { source, status };
     this.#stop.signal.throwIfAborted();
     const found = await finder.find(slot);
@@ -241,11 +241,11 @@ export class Archiver {
 }
 
 /** Resolves with undefined if the member fails or is slow, long before the call would time out. */
-function statusUnlessSlow(source: Source): Promise<LogStatus | undefined> {
+function statusUnlessSlow(source: Source, retainFrom: Slot): Promise<LogStatus | undefined> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(undefined), statusMsMax);
     void source
-      .status()
+      .status({ retainFrom })
       .then(resolve, () => resolve(undefined))
       .finally(() => clearTimeout(timer));
   });

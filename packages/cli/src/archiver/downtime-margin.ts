@@ -6,9 +6,9 @@ type RetainedLog = LogStatus['retainedLog'];
 
 const windowMs = 5_000;
 
-export const describeRetainedLog = ({ bytes, slots }: RetainedLog): string =>
-  `the archiver may be down until the group has written ${slots} slots (retainSlots) or ` +
-  `${formatBytes(bytes)} (retainBytes); after that, the archive may get a gap`;
+export const describeRetainedLog = ({ bytes, ms, slots }: RetainedLog): string =>
+  `the archiver may be down for ${formatAge(ms)}, or until the group has written ${slots} slots ` +
+  `(retainSlotsMax) or ${formatBytes(bytes)} (retainBytesMax); after that, a gap is possible`;
 
 export class DowntimeMargin {
   #window: { readonly startMs: number; slots: number; bytes: number } | undefined;
@@ -21,7 +21,7 @@ export class DowntimeMargin {
     this.#window.bytes += bytes;
   }
 
-  /** Call when the archive is up to date. Returns a message whenever the margin has halved. */
+  /** Call when the archive is up to date. Reports a margin under `retained.ms`, and each halving. */
   poll(retained: RetainedLog, nowMs: number): string | undefined {
     const window = this.#window;
     if (window !== undefined && nowMs - window.startMs < windowMs) return undefined;
@@ -29,11 +29,11 @@ export class DowntimeMargin {
     if (window === undefined || window.slots === 0) return undefined;
     const windows = Math.min(retained.slots / window.slots, retained.bytes / window.bytes);
     const marginMs = windows * (nowMs - window.startMs);
-    if (marginMs >= this.#reportedMs / 2) return undefined;
+    if (marginMs >= Math.min(retained.ms, this.#reportedMs / 2)) return undefined;
     this.#reportedMs = marginMs;
     return (
       `at the present rate, the archiver may be down for at least ${formatAge(marginMs)} without ` +
-      'a gap; for more, raise retainSlots and retainBytes on the members'
+      'a gap; for more, raise retainSlotsMax and retainBytesMax on the members'
     );
   }
 }

@@ -38,8 +38,9 @@ export class Source {
     this.target = target;
   }
 
-  status(): Promise<LogStatus> {
-    return this.#node.call('log.status', {}, statusOptions).catch((cause: unknown) => {
+  /** With `retainFrom`, the member retains its log from that slot on for a while. */
+  status(args: { readonly retainFrom?: Slot } = {}): Promise<LogStatus> {
+    return this.#node.call('log.status', args, statusOptions).catch((cause: unknown) => {
       const isTooOld = isRslError(cause) && cause.message.includes('has no operation');
       if (!isTooOld) return rejectAsSource(cause);
       const problem = `member ${this.id} runs a version of RSL without the operation log.read`;

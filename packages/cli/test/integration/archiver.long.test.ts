@@ -9,7 +9,7 @@ import { eventually, replayArchive, startArchiver } from '../archiving.ts';
 import { box } from '../machine.ts';
 
 const three = [1, 2, 3];
-const shortLog = { snapshots: { retainSlots: 0, keep: 1 } };
+const shortLog = { snapshots: { retainSlotsMax: 0, keep: 1 } };
 
 async function deposit(node: BankNode, count = 5): Promise<void> {
   for (let i = 0; i < count; i += 1)
@@ -44,6 +44,26 @@ test.each(['inline', 'thread'] as const)(
     await group.stop(1, 2);
     await deposit(group.node(3));
     await expectAllVerified(await archiver.catchUp(group.node(3)));
+  },
+);
+
+test.each(['inline', 'thread'] as const)(
+  'leaves no gap if the member saves snapshots while the archiver restarts (%s)',
+  async (isolation) => {
+    const group = await TestGroup.create(1);
+    const snapshots = { retainSlots: 0, keep: 1 };
+    const node = await group.startWithAccount([1], { isolation, snapshots });
+    const first = startArchiver(group, [1]);
+    await first.catchUp(node);
+    await deposit(node);
+    await first.catchUp(node);
+    await first.stop();
+    await deposit(node);
+    await node.snapshots.saveNow();
+    await expect.poll(() => node.status().firstSlot, eventually).toBeGreaterThan(1);
+    const second = startArchiver(group, [1]);
+    await expectAllVerified(await second.catchUp(node));
+    expect(second.output()).not.toMatch(/has a gap/);
   },
 );
 

@@ -16,7 +16,7 @@ test('archives every slot with its outcomes, also those from before a restart', 
   await archiver.stop();
   const result = await replayArchive(log, { startThrough: 0 });
   expect(result.verifiedSlots).toBe(log.decidedThrough);
-  expect(archiver.output()).toMatch(/may be down until the group has written 10000 slots/);
+  expect(archiver.output()).toMatch(/may be down for 10 min/);
 
   const admin = await connectAdmin({ address: group.address(1) });
   onTestFinished(() => admin.close());

@@ -1,6 +1,6 @@
 /**
- * Serves an archiver: the executed slots, and the copies of the releases that execute them. It
- * keeps nothing for a client between requests, so a stalled archiver holds back no log.
+ * Serves an archiver: the executed slots, and the copies of the releases that execute them. The
+ * log that it retains for the archiver is limited in size and time, so the group never waits.
  */
 import fs from 'node:fs/promises';
 import { join } from 'node:path';
@@ -40,8 +40,12 @@ export class LogServer {
     this.#releasesDirectory = dataDir === undefined ? undefined : join(dataDir, 'releases');
   }
 
-  /** `through` includes every command that was acknowledged before the call. */
-  async status({ call, node, replica }: LogRequest) {
+  /**
+   * `through` includes every command that was acknowledged before the call. `retainFrom` is the
+   * first slot that the archive lacks.
+   */
+  async status({ call, node, replica }: LogRequest, retainFrom?: Slot) {
+    if (retainFrom !== undefined) node.snapshots.retainLogFrom(retainFrom);
     // A member that is cut off would otherwise look like a member of an idle group.
     const through = await replica.barrier('linearizable', call);
     // While runtimes differ, the others could still outvote this member's results.

@@ -218,7 +218,9 @@ export const operations = {
     },
   ),
 
-  'log.status': changing((context) => context.log.status(context)),
+  'log.status': withArgs<{ retainFrom?: number }>('admin', { retainFrom: true })(
+    (context, { retainFrom }) => context.log.status(context, retainFrom),
+  ),
   'log.read': withArgs<{ from: number; offset: number }>('admin', { from: true, offset: true })(
     (context, { from, offset }): Promise<Uint8Array> => context.log.readLog(context, from, offset),
   ),

@@ -26,6 +26,8 @@ export const defaultProtocolOptions = {
 
   /** The log stays replayable from this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
+  /** How long the slots that an archiver lacks are retained after its last request. */
+  retainArchiveMs: 600_000,
 
   // ---- fetching from a peer
 

@@ -44,6 +44,8 @@ export class SnapshotProtocol implements Protocol {
   readonly #out = new SnapshotOutbox();
   /** The slot from which a replay can undo a recent migration, if any. */
   #recoverySlot: Slot | undefined;
+  /** The first slot that an archiver lacks, and until when it is retained. */
+  #archiveHold: { readonly from: Slot; readonly untilMs: number } | undefined;
   #lastTruncateAtMs = -Infinity;
   /** True while a truncation waits for the answer to `check-snapshots`. */
   #isCheckPending = false;
@@ -295,6 +297,10 @@ export class SnapshotProtocol implements Protocol {
     }
     if (response.kind === 'verified') return this.#onVerified(response.digest, nowMs);
     if (response.kind === 'snapshots-checked') return this.#onSnapshotsChecked(nowMs);
+    if (response.kind === 'retain-log') {
+      this.#archiveHold = { from: response.from, untilMs: nowMs + this.#options.retainArchiveMs };
+      return;
+    }
     if (response.kind === 'hashing') return this.#out.add(response);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
@@ -392,7 +398,10 @@ export class SnapshotProtocol implements Protocol {
     const retention = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#logSizes };
     // Once a slot of that replay is gone, the rest is of no use.
     if (firstSlot > (this.#recoverySlot ?? Infinity) + 1) this.#recoverySlot = undefined;
-    const before = this.#chooseTruncationPoint({ ...retention, recoverySlot: this.#recoverySlot });
+    const hold = this.#archiveHold;
+    const archiveSlot = hold !== undefined && nowMs < hold.untilMs ? hold.from : undefined;
+    const recoverySlot = this.#recoverySlot;
+    const before = this.#chooseTruncationPoint({ ...retention, recoverySlot, archiveSlot });
     if (before > firstSlot && isListFresh) this.#truncateBefore(before, nowMs);
     else if (before > firstSlot && !this.#isCheckPending) {
       this.#isCheckPending = true;

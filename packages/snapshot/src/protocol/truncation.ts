@@ -11,6 +11,8 @@ export interface RetentionState {
   readonly pinned: readonly Slot[];
   /** The slot from which a replay can undo a recent migration, if any. */
   readonly recoverySlot?: Slot | undefined;
+  /** The first slot that an archiver lacks, if one has asked recently. */
+  readonly archiveSlot?: Slot | undefined;
   readonly executedThrough: Slot;
   /** How many already snapshotted slots the log has space to keep. Default: no limit. */
   readonly slotsThatFit?: number;
@@ -24,7 +26,7 @@ type Options = Pick<
 
 /**
  * Returns the first slot to retain, or 0 if there is no snapshot. Slots after the newest snapshot
- * are always retained. Earlier slots are retained for four reasons:
+ * are always retained. Earlier slots are retained for five reasons:
  *
  * 1. Slightly lagging followers should not need a snapshot. Up to `retainSlots` slots or
  *    `retainBytes` bytes are retained for them.
@@ -32,8 +34,9 @@ type Options = Pick<
  * 3. A peer is copying a snapshot or has just copied it, and needs the slots that follow. Without
  *    them, the peer would install the snapshot only to start over with a newer one, forever.
  * 4. An operator may have to undo a recent migration. The log reaches back to `recoverySlot`.
+ * 5. An archiver may be restarting. The log reaches back to `archiveSlot`.
  *
- * At most `slotsThatFit` slots are retained for reasons 1, 2 and 4. `retainSlotsMax` and
+ * At most `slotsThatFit` slots are retained for reasons 1, 2, 4 and 5. `retainSlotsMax` and
  * `retainBytesMax` apply whatever the reason.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
@@ -46,7 +49,12 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
   const oldestBase = Math.min(oldestSpare, retention.recoverySlot ?? Infinity);
   const firstThatFits = newest + 1 - (retention.slotsThatFit ?? Infinity);
-  const firstIgnoringPins = Math.max(Math.min(firstForFollowers, oldestBase + 1), firstThatFits);
+  const firstUseful = Math.min(
+    firstForFollowers,
+    oldestBase + 1,
+    retention.archiveSlot ?? Infinity,
+  );
+  const firstIgnoringPins = Math.max(firstUseful, firstThatFits);
   const firstWanted = Math.min(firstIgnoringPins, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(firstWanted, firstWithinCap, 0), newest + 1, executedThrough + 1);

@@ -280,6 +280,10 @@ export class SnapshotService implements SnapshotsService {
     return this.#fetchCall.join(() => this.#sendToEngine({ kind: 'fetch-requested' }));
   }
 
+  retainLogFrom(from: Slot): void {
+    this.#sendToEngine({ kind: 'retain-log', from });
+  }
+
   pauseSaving(): void {
     this.#policy.setPaused(true);
     this.#components?.saver.abortAutomaticSave();

@@ -292,6 +292,21 @@ test('retains the log after a snapshot that a peer is copying until the pin expi
   expect(fixture.inner.firstSlot).toBe(401);
 });
 
+test('retains the log for an archiver, up to retainSlotsMax and until its request expires', () => {
+  const fixture = new Fixture({ retainSlots: 0, spareSnapshots: 0, retainSlotsMax: 300 }, 500);
+  fixture.inner.firstSlot = 1;
+  fixture.respond({ kind: 'retain-log', from: 50 });
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  expect(fixture.inner.firstSlot).toBe(50);
+  fixture.nowMs = 599_000;
+  fixture.respond({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
+  expect(fixture.inner.firstSlot).toBe(101);
+  fixture.nowMs = 600_000;
+  fixture.step({ kind: 'tick' });
+  fixture.respond({ kind: 'snapshots-checked' });
+  expect(fixture.inner.firstSlot).toBe(401);
+});
+
 test('truncates the log as soon as the peer that copied a snapshot is done', () => {
   const fixture = new Fixture({ retainSlots: 0, spareSnapshots: 0 }, 500);
   fixture.inner.firstSlot = 1;

@@ -33,6 +33,12 @@ test('retains retainSlots slots below the newest snapshot for lagging followers'
   expect(computeTruncationPoint(retention(), options())).toBe(4_901);
 });
 
+test('retains slots for an archiver only while they fit on the disk', () => {
+  expect(computeTruncationPoint(retention({ archiveSlot: 7 }), options())).toBe(7);
+  const short = retention({ archiveSlot: 7, slotsThatFit: 500 });
+  expect(computeTruncationPoint(short, options())).toBe(4_501);
+});
+
 test('limits the slots retained for lagging followers to retainBytes', () => {
   const logSizes = new LogSizeIndex(1);
   for (let slot = 4_001; slot <= 6_000; slot += 1) logSizes.add(slot, 10);
