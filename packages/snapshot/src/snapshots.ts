@@ -53,7 +53,7 @@ export interface Snapshots extends SnapshotsPart {
    * RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors of `saveNow`.
    */
   fetchNow(): Promise<SavedSnapshot | undefined>;
-  /** Pauses automatic saves, and aborts any automatic save in progress. */
+  /** Aborts any automatic save, and starts none unless a member cannot catch up without one. */
   pauseSaving(): void;
   /** Resumes automatic saves. A save that is due starts immediately. */
   resumeSaving(): void;

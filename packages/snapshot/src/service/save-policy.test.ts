@@ -77,6 +77,13 @@ describe('save triggers', () => {
     expect(policy.isDue).toBe(false);
   });
 
+  test('a peer that needs a snapshot makes a save due, even if saving is paused', () => {
+    const policy = createPolicy({});
+    policy.setPaused(true);
+    policy.markNeededByPeer();
+    expect(policy.isDue).toBe(true);
+  });
+
   test('with followersOnly, a leader skips saves only if it has followers', () => {
     const policy = createPolicy({ everySlots: 1, followersOnly: true });
     policy.onExecuted(1, 1, 1, 0);

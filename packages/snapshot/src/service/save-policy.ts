@@ -196,8 +196,8 @@ export class SavePolicy {
   }
 
   /**
-   * Forces a save because a peer needs a snapshot. Ignores `followersOnly`, since the leader may be
-   * the only replica with a recent enough state.
+   * Forces a save because a peer needs a snapshot. Ignores a pause and `followersOnly`, since this
+   * may be the only replica with a recent enough state.
    */
   markNeededByPeer(): void {
     this.#isNeededByPeer = true;
@@ -222,10 +222,10 @@ export class SavePolicy {
   }
 
   get isDue(): boolean {
+    if (this.#isNeededByPeer) return true;
     if (this.#isPaused) return false;
     if (this.isNewestLost && this.#isSnapshotMissing) return true;
     if (this.#isSpaceNeeded) return true;
-    if (this.#isNeededByPeer) return true;
     if (this.#leavesSavesToFollowers()) return false;
     if (this.#isSnapshotMissing) return true;
     if (this.#slotTrigger.isDue || this.#timeTrigger.isDue) return true;

@@ -111,6 +111,7 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
   const others = [...group.replicas.keys()];
   for (const other of others) {
     group.snapshotsOf(other).pauseSaving();
+    group.snapshotDisk(other).bytesFree = 0;
     group.snapshotDisk(other).snapshots.clear();
   }
   group.onProgress = ({ kind }) => void events.push(kind);
@@ -120,8 +121,8 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
   expect(events).toContain('awaiting-snapshot');
   await expectNoState(id);
   expect(replica.executedThrough).toBe(0);
-  // No commands are proposed, so only the replica's queries make the peers save.
-  for (const other of others) group.snapshotsOf(other).resumeSaving();
+  // Saving stays paused, so only the replica's queries make the peers save.
+  for (const other of others) group.snapshotDisk(other).bytesFree = Infinity;
   await group.waitForConvergence();
 });
 
