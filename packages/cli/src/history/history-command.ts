@@ -59,7 +59,7 @@ function rethrowWithFlags(error: unknown): never {
   const flagOf = (option: string): string => `--${flagsByOption[option] ?? option}`;
   error.message = error.message
     .replace(error.option, flagOf)
-    .replace(/`(archive|dataDir|machine)`/g, (_, option: string) => flagOf(option));
+    .replace(/`(archive|dataDir|follow|machine)`/g, (_, option: string) => flagOf(option));
   throw error;
 }
 

@@ -260,6 +260,9 @@ test('fails at a gap and before the window, and starts a new consumer after the 
   await late.append();
   for (const from of [{ after: position }, { sinceMs: timeMs }, { untilMs: timeMs }])
     expect(await codeOf(readHistory({ ...late.options, ...from }))).toMatch(/TRUNCATED.*is before/);
+  const { archive, releases } = late.options;
+  const flags = ['--archive', archive, '--releases', releases, '--until', new Date().toISOString()];
+  expect(await codeOf(linesOf(...flags))).toMatch(/--until.*is after the window.*with --follow/);
 });
 
 test('gives calls and outcomes, but no paths, for a state on disk', async () => {

@@ -33,7 +33,10 @@ export interface HistoryOptions<M extends Machine = Machine> {
   readonly after?: string | null | undefined;
   /** Without `after`, starts at this Unix time. `Date.now()` gives the latest state. */
   readonly sinceMs?: number | undefined;
-  /** Ends the history after the last slot at or before this Unix time. */
+  /**
+   * Ends the history after the last slot at or before this Unix time. Without `follow`, an archive
+   * that ends earlier fails the iteration with RSL_INVALID_OPTION after its last slot.
+   */
   readonly untilMs?: number | undefined;
   /** At the end of the archive, waits for further slots. Defaults to false. */
   readonly follow?: boolean | undefined;

@@ -3,11 +3,13 @@ import fs from 'node:fs';
 import timers from 'node:timers/promises';
 import { InvalidOptionError, isRslError, RslError, type Slot } from '@rsl/core';
 import { absent, type ChangeRecorder, createCallProxy } from '@rsl/machine/internal';
-import { Archive } from '@rsl/snapshot/archive';
+import type { Archive } from '@rsl/snapshot/archive';
 import type { History, HistoryEntry, HistoryOptions, StatePath } from './api.ts';
 import { explainMissingRelease, releasesOf } from './history-machine.ts';
 import {
+  checkEnd,
   expiredError,
+  findCompleteTime,
   findOldestSlot,
   findSlotBefore,
   findStartSlot,
@@ -110,6 +112,7 @@ export class HistoryReader implements History {
     const { follow, untilMs } = this.#options;
     const { log } = this.#source;
     try {
+      const completeMs = untilMs === undefined ? Infinity : await findCompleteTime(log);
       while (!this.#hasEnded) {
         if (this.#replay === undefined && this.#slot <= log.decidedThrough)
           (await this.#openReplay()).startRecording();
@@ -133,7 +136,7 @@ export class HistoryReader implements History {
             continue;
           }
           if (last !== undefined) return;
-          if (follow !== true) return log instanceof Archive ? log.checkEnd() : undefined;
+          if (follow !== true) return checkEnd(log, Math.max(completeMs, replayer.timeMs), untilMs);
         }
         await this.#awaitSlots();
       }

@@ -119,6 +119,19 @@ export async function findSlotBefore(
   return last;
 }
 
+/** Resolves with the time up to which `log` has every slot. Only an archive can lag. */
+export const findCompleteTime = async (log: DecidedLog): Promise<number> =>
+  log instanceof Archive ? (await log.status({ quick: true })).window.throughMs : Infinity;
+
+/** Call after the last slot. Throws if an archive may lack slots that the history should have. */
+export function checkEnd(log: DecidedLog, endMs: number, untilMs = endMs): void {
+  if (log instanceof Archive) log.checkEnd();
+  if (untilMs <= endMs) return;
+  const [until, end] = [untilMs, endMs].map((ms) => new Date(ms).toISOString());
+  const problem = `${until} is after the window of ${log.location}, which ends at ${end}`;
+  throw new InvalidOptionError('untilMs', `${problem}; omit the time, or wait with \`follow\``);
+}
+
 export function expiredError(what: string, { location }: DecidedLog, slot: Slot): RslError {
   const error = new LogTruncatedError(slot, slot + 1);
   error.message = `${what} is before the oldest state in ${location}, that of slot ${slot}`;
