@@ -138,6 +138,7 @@ export class Archiver {
     const found = await finder.find(slot);
     this.#setSource(found.source);
     this.#stop.signal.throwIfAborted();
+    await found.source.status({ retainFrom: slot });
     return found;
   }
 
