@@ -21,7 +21,7 @@ export class DowntimeMargin {
     this.#window.bytes += bytes;
   }
 
-  /** Call when the archive is up to date. Reports a margin under `retained.ms`, and each halving. */
+  /** Call when the archive is up to date. Reports a margin under `retained.ms` as it halves. */
   poll(retained: RetainedLog, nowMs: number): string | undefined {
     const window = this.#window;
     if (window !== undefined && nowMs - window.startMs < windowMs) return undefined;

@@ -1,8 +1,8 @@
 /**
  * Makes one instance of a machine repeat the calls that the *original* instance has just run,
  * except for those that are left out, and those that have failed there. A failed call stays failed,
- * because its caller or an operator may have retried it. Only other code, which may be the fix, runs
- * a command whose handler has thrown.
+ * because its caller or an operator may have retried it. Only other code, which may be the fix,
+ * runs a command whose handler has thrown.
  */
 import type { Slot } from '@rsl/core';
 import { type HeapElement, PriorityQueue } from '@rsl/scheduling';

@@ -69,6 +69,9 @@ const billing = defineMachine({
   queries: { all: (state) => state },
 });
 
+type State = { credit: Map<string, number>; seen: unknown[] };
+type Context = { effects: { webhook(text: string): void } };
+
 /** Returns `billing` with other commands, which run in place of every release. */
 function fixedBilling(commands: object) {
   const original = definitionOf(billing);
@@ -221,19 +224,20 @@ test.each([
   await expect(undo(idOf(slot))).rejects.toThrow(message);
 });
 
-test('other code keeps the IDs of work, and runs a failed command unless it was overload', async () => {
+test('other code keeps the IDs of work, and runs the commands that have thrown', async () => {
   const { commands, fix, node, sent } = await start();
   await expect(commands.charge(['a', 70])).rejects.toMatchObject({ code: 'no-credit' });
   await Promise.all([commands.breakHook('x'), commands.set(['delivered', 5])]);
   await commands.set(['stuck', 5]);
   await commands.plan(['later', 3_600_000]);
+  // The last two are refused for overload, and must stay refused.
   await Promise.allSettled([1, 2, 3, 4].map((n) => commands.count(n)));
   await (await node.replica.openSession()).close();
   await vi.waitFor(async () => expect((await node.queries.all()).seen).toHaveLength(3), 20_000);
   const { after, before, differences, resent } = await fix({
     breakHook: undefined,
-    count: ({ seen }: any, n: number) => void seen.push(-n),
-    charge({ credit }: any, [name, cents]: [string, number], { effects }: any) {
+    count: (state: State, n: number) => void state.seen.push(-n),
+    charge({ credit }: State, [name, cents]: [string, number], { effects }: Context) {
       credit.set(name, -cents);
       effects.webhook(`overdrawn ${name}`);
     },
