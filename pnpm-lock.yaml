@@ -66,9 +66,6 @@ catalogs:
     '@types/markdown-it':
       specifier: 14.2.0
       version: 14.2.0
-    '@types/node':
-      specifier: 20.19.43
-      version: 20.19.43
     '@types/pg':
       specifier: 8.23.1
       version: 8.23.1
@@ -240,18 +237,9 @@ catalogs:
     tinypool:
       specifier: 2.2.0
       version: 2.2.0
-    ts-blank-space:
-      specifier: 0.10.1
-      version: 0.10.1
-    tsup:
-      specifier: 8.5.1
-      version: 8.5.1
     tsx:
       specifier: 4.23.16
       version: 4.23.16
-    turbo:
-      specifier: 2.11.11
-      version: 2.11.11
     typedoc:
       specifier: 0.28.20
       version: 0.28.20
@@ -291,11 +279,43 @@ catalogs:
 
 overrides:
   tsup>@microsoft/api-extractor: '-'
+  rsl-workspace>@rsl/admin: '-'
+  rsl-workspace>@rsl/client: workspace:*
+  rsl-workspace>@rsl/config-change: '-'
+  rsl-workspace>@rsl/core: '-'
+  rsl-workspace>@rsl/log-file: '-'
+  rsl-workspace>@rsl/log-nvm: '-'
+  rsl-workspace>@rsl/machine: workspace:*
+  rsl-workspace>@rsl/node: '-'
+  rsl-workspace>@rsl/releases: '-'
+  rsl-workspace>@rsl/simulator: workspace:*
+  rsl-workspace>@rsl/snapshot: '-'
+  rsl-workspace>@rsl/state-sqlite: '-'
+  rsl-workspace>@rsl/testing: workspace:*
+  rsl-workspace>@rsl/transport-rdma: '-'
+  rsl-workspace>@rsl/transport-tcp: '-'
+  rsl-workspace>rsl: '-'
 
 importers:
 
   .:
     devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+      ts-blank-space:
+        specifier: 0.10.1
+        version: 0.10.1
+      tsup:
+        specifier: 8.5.1
+        version: 8.5.1(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.16)(typescript@6.0.3)(yaml@2.9.1)
+      turbo:
+        specifier: 2.11.11
+        version: 2.11.11
+      typescript:
+        specifier: 6.0.3
+        version: 6.0.3
+    optionalDependencies:
       '@rsl/client':
         specifier: workspace:*
         version: link:packages/client
@@ -308,21 +328,6 @@ importers:
       '@rsl/testing':
         specifier: workspace:*
         version: link:packages/testing
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      ts-blank-space:
-        specifier: 'catalog:'
-        version: 0.10.1
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.16)(typescript@6.0.3)(yaml@2.9.1)
-      turbo:
-        specifier: 'catalog:'
-        version: 2.11.11
-      typescript:
-        specifier: 'catalog:'
-        version: 6.0.3
 
   apps/bench:
     dependencies:
@@ -1374,6 +1379,12 @@ importers:
       '@changesets/parse':
         specifier: 'catalog:'
         version: 0.4.3
+
+  tools/repo/git-install:
+    devDependencies:
+      typescript7:
+        specifier: 'catalog:'
+        version: typescript@7.0.2
 
   tools/stryker:
     devDependencies:

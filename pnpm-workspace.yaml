@@ -9,6 +9,7 @@ packages:
   - tools/docs
   - tools/fuzz
   - tools/repo/changeset
+  - tools/repo/git-install
   - tools/stryker
 
 # Every install includes the root's dependencies, so the root has only what a build needs. The other
@@ -27,9 +28,27 @@ publicHoistPattern:
 # and two of them would write the same dependencies or take the same ports.
 workspaceConcurrency: 1
 
-# tsup does not use this optional peer here, and it would add about 40 packages to `npm start`.
 overrides:
+  # tsup does not use this optional peer here, and it would add about 40 packages to `npm start`.
   tsup>@microsoft/api-extractor: '-'
+  # The root's optional dependencies are for an install from git; see tools/repo/git-install.
+  # In this workspace, the root needs only the packages that the examples and tools import.
+  rsl-workspace>@rsl/admin: '-'
+  rsl-workspace>@rsl/client: workspace:*
+  rsl-workspace>@rsl/config-change: '-'
+  rsl-workspace>@rsl/core: '-'
+  rsl-workspace>@rsl/log-file: '-'
+  rsl-workspace>@rsl/log-nvm: '-'
+  rsl-workspace>@rsl/machine: workspace:*
+  rsl-workspace>@rsl/node: '-'
+  rsl-workspace>@rsl/releases: '-'
+  rsl-workspace>@rsl/simulator: workspace:*
+  rsl-workspace>@rsl/snapshot: '-'
+  rsl-workspace>@rsl/state-sqlite: '-'
+  rsl-workspace>@rsl/testing: workspace:*
+  rsl-workspace>@rsl/transport-rdma: '-'
+  rsl-workspace>@rsl/transport-tcp: '-'
+  rsl-workspace>rsl: '-'
 
 # pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
@@ -125,10 +144,7 @@ catalog:
   shell-quote: 1.12.0
   socket.io: 4.8.4
   tinypool: 2.2.0
-  ts-blank-space: 0.10.1
-  tsup: 8.5.1
   tsx: 4.23.16
-  turbo: 2.11.11
   typedoc: 0.28.20
   typedoc-plugin-markdown: 4.14.1
   typescript: 6.0.3

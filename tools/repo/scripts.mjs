@@ -42,6 +42,10 @@ const checks = {
     description: 'packages published to a local registry can be installed, run and upgraded',
     steps: () => [buildAll, onBuild('tools/repo/publishing/rehearsal/main.ts')],
   },
+  install: {
+    description: "the README's example runs after an install from git or tarballs; takes names",
+    steps: (args) => [onBuild('tools/repo/git-install/check.ts', ...args)],
+  },
   runtimes: {
     description: 'the quick start runs on Node 20, 22 and 24, Bun and Deno',
     steps: (args) => [buildCode, onBuild('tools/repo/runtimes/main.ts', ...args)],
@@ -158,6 +162,16 @@ function publishPackages(args) {
   return [onSources('tools/repo/publishing/main.ts', ...dryRun, ...args)];
 }
 
+const libraries = './packages/*';
+/** An install from a git URL. It builds no addons, because users may have no compiler. */
+const gitInstall = () => [
+  {
+    setup: 'Building the libraries of RSL',
+    command: turbo('build:production', 'build:development', 'build:types', `--filter=${libraries}`),
+  },
+  onBuild('tools/repo/git-install/main.ts'),
+];
+
 const scripts = {
   start: (args) => [buildServer, node('tools/cluster/main.mjs', ...args)],
   build: (args) => [exec(...turbo('build', ...args))],
@@ -187,6 +201,9 @@ const scripts = {
   changeset: (args) => [exec('changeset', ...args)],
   // npm would run a script named `publish` as a hook of `npm publish`.
   'publish-packages': publishPackages,
+  // To build a git dependency, npm runs the first of these, and pnpm the second.
+  prepare: gitInstall,
+  prepack: gitInstall,
 };
 
 /** The other scripts rely on signals, shell scripts or Unix programs. */
@@ -200,11 +217,14 @@ const scriptsForWindows = [
   'simulate',
   'explore',
   'changeset',
+  'prepare',
+  'prepack',
 ];
 
 /** Returns pnpm's selectors for the workspace packages whose dependencies a script needs. */
 export function installFilterFor(script) {
   if (script === 'start') return ['@rsl/demo...'];
+  if (scripts[script] === gitInstall) return [libraries, '@rsl/git-install'];
   return ['stryker', 'fuzz'].filter((tool) => tool !== script).map((tool) => `!@rsl/${tool}`);
 }
 

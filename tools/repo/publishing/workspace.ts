@@ -19,6 +19,7 @@ export interface Manifest {
   readonly scripts?: Strings;
   readonly dependencies?: Strings;
   readonly devDependencies?: Strings;
+  readonly optionalDependencies?: Strings;
   readonly peerDependencies?: Strings;
   readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional: true }>>;
 }
