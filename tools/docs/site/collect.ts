@@ -51,11 +51,11 @@ function listFiles(page: string): string {
 
 function createHome(): string {
   const blocks = findBlocks('README.md', read('README.md'));
-  const install = blocks.findIndex(({ code }) => code.startsWith('npm install'));
+  const install = blocks.findIndex(({ code }) => /^npm install/m.test(code));
   if (install < 0) throw new Error('The home page needs the install line of README.md.');
   return [
     `---\n${read('tools/docs/site/home.yaml')}---\n`,
     '## A transaction and a live query\n',
-    ...blocks.slice(install, install + 3).map(({ code, language }) => fence(language, code)),
+    ...blocks.slice(install, install + 4).map(({ code, language }) => fence(language, code)),
   ].join('\n');
 }

@@ -14,9 +14,9 @@ const sections = {
   Reference: 'contents comparison reference/glossary reference/errors reference/limits reference/',
   'Reference: concepts': `concepts/state-machines concepts/consensus concepts/calls
     concepts/storage concepts/`,
-  'Reference: building': `reference/machines guide/slices guide/effects guide/locks guide/queues
-    guide/indexes guide/large-state guide/many-groups guide/testing guide/toolchains
-    guide/calendar guide/simulation`,
+  'Reference: building': `guide/installing reference/machines guide/slices guide/effects
+    guide/locks guide/queues guide/indexes guide/large-state guide/many-groups guide/testing
+    guide/toolchains guide/calendar guide/simulation`,
   'Reference: operating': `guide/deployment guide/security security guide/monitoring
     guide/operations guide/backup guide/reconfiguration
     guide/leadership guide/upgrades guide/performance guide/ deploy/`,

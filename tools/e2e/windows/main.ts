@@ -41,9 +41,7 @@ function programsOf(page: string): Map<string, string> {
 const checkReadme: Check = async (wine, cwd) => {
   await save(cwd, programsOf('README.md'));
   const output = /^```text\n([^]*?)^```$/m.exec(read('README.md'))?.[1];
-  const [warning = '', ...lines] = (await wine.run(cwd, 'bank.mjs')).split('\n');
-  assert.match(warning, /\(event=no-module\)$/);
-  assert.equal(lines.join('\n'), output);
+  assert.equal(await wine.run(cwd, 'main.mjs'), output);
 };
 
 const checkTutorial: Check = async (wine, cwd) => {

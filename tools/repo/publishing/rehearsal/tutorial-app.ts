@@ -23,14 +23,20 @@ export class TutorialApp {
   /** The server that most recently printed that it leads. */
   #leader: Server | undefined;
 
-  constructor(manager: 'npm' | 'pnpm', parent: string) {
+  constructor(manager: 'npm' | 'pnpm', parent: string, name = `${manager}-app`) {
     this.manager = manager;
-    this.folder = join(parent, `${manager}-app`);
+    this.folder = join(parent, name);
   }
 
-  async create(): Promise<void> {
+  /** `installs` are the commands that replace the tutorial's install from git. */
+  async create(
+    installs = ['npm install @rsl/node rsl', 'npm install --save-dev @rsl/simulator'],
+  ): Promise<void> {
     mkdirSync(this.folder, { recursive: true });
-    for (const command of commands.filter((line) => line.startsWith('npm '))) {
+    const lines = commands
+      .filter((line) => line.startsWith('npm '))
+      .flatMap((line) => (line.includes('git+') ? installs : line.replace(' --allow-git=all', '')));
+    for (const command of lines) {
       await this.sh(this.manager === 'npm' ? command : command.replace('npm install', 'pnpm add'));
     }
     const files = new Map([['tsconfig.json', blocksOf('json')[0] ?? '']]);

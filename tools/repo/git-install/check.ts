@@ -1,0 +1,105 @@
+/**
+ * `npm run check -- install [names…]`: installs RSL in empty projects outside the checkout, with the
+ * commands that the README and docs/guide/installing.md print, and runs the README's example.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { npmNameOf, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
+import { killServers } from '../publishing/rehearsal/processes.ts';
+import { TutorialApp } from '../publishing/rehearsal/tutorial-app.ts';
+
+/** Only ends an install that hangs. */
+const timeout = 1_800_000;
+const guide = 'docs/guide/installing.md';
+
+const checks: Readonly<Record<string, (parent: string) => Promise<void> | void>> = {
+  async npm(parent) {
+    const clone = commitCheckout(parent, 'a clone');
+    install(findBlock('README.md', 'sh', 'npm install'), clone);
+    const project = join(parent, 'bank');
+    checkExample(project);
+    await checkTutorial(new TutorialApp('npm', parent, 'bank'));
+    install('npm ci --allow-git=all', project);
+    checkExample(project);
+  },
+  pnpm: (parent) => checkGuide('pnpm add', parent, commitCheckout(parent, 'clone')),
+  tarballs: (parent) => checkGuide('npm run tarballs', parent, root),
+};
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(checks);
+for (const name of names) {
+  const check = checks[name];
+  assert.ok(check !== undefined, `the names are ${Object.keys(checks).join(', ')}`);
+  await withTempDir('install', check);
+  console.log(`--- ${Math.round(process.uptime())} s: the install with ${name} works`);
+}
+
+function listBlocks(page: string, language: string): string[] {
+  const pattern = new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, 'gm');
+  return [...readFileSync(join(root, page), 'utf8').matchAll(pattern)].map(([, code = '']) => code);
+}
+
+function findBlock(page: string, language: string, text: string): string {
+  const block = listBlocks(page, language).find((code) => code.includes(text));
+  assert.ok(block !== undefined, `${page} has no block with "${text}"`);
+  return block;
+}
+
+/** Returns a new repository, whose one commit has the checkout's files, even uncommitted ones. */
+function commitCheckout(parent: string, name: string): string {
+  const clone = join(parent, name);
+  run('git', ['init', '--quiet', clone], parent);
+  const author = ['-c', 'user.name=Check', '-c', 'user.email=check@example.com'];
+  const options = [`--git-dir=${clone}/.git`, `--work-tree=${root}`, ...author];
+  run('git', [...options, 'add', '--all'], root);
+  run('git', [...options, 'commit', '--quiet', '--no-gpg-sign', '--message=Check'], root);
+  return clone;
+}
+
+/** Runs shell commands without this checkout's tools, which a user lacks. */
+function install(commands: string, cwd: string, clone = ''): void {
+  const folders = (process.env['PATH'] ?? '').split(':');
+  const PATH = folders.filter((folder) => !folder.startsWith(root)).join(':');
+  const env = { ...process.env, PATH, CLONE: clone };
+  execFileSync('sh', ['-ec', commands], { cwd, env, stdio: 'inherit', timeout });
+}
+
+function checkGuide(command: string, parent: string, clone: string): void {
+  const project = join(parent, 'project');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{}');
+  install(findBlock(guide, 'sh', command), project, clone);
+  checkExample(project);
+}
+
+function checkExample(project: string): void {
+  for (const name of ['bank.mjs', 'main.mjs'])
+    writeFileSync(join(project, name), findBlock('README.md', 'js', `// ${name}:`));
+  const [expected] = listBlocks('README.md', 'text');
+  assert.equal(outputOf('node main.mjs', project), expected);
+  assert.equal(outputOf('node -C development main.mjs', project), expected);
+  // Without `--no`, npx would look for a missing command in the registry.
+  assert.match(outputOf('npx --no --loglevel=error -- rsl --help', project), /create-group/);
+}
+
+async function checkTutorial(app: TutorialApp): Promise<void> {
+  try {
+    await app.create([]);
+    await app.checkFailover();
+  } finally {
+    await killServers();
+  }
+  const imports = prebuiltPackages.map((name) => `import '${npmNameOf(name)}';\n`);
+  writeFileSync(join(app.folder, 'imports.ts'), imports.join(''));
+  await app.sh('npx tsc && npx tsx imports.ts && npx tsx stock.test.ts');
+}
+
+/** The command must succeed without a warning. */
+function outputOf(command: string, cwd: string): string {
+  const options = { cwd, shell: true, encoding: 'utf8', timeout } as const;
+  const { status, stderr, stdout } = spawnSync(command, options);
+  assert.deepEqual({ command, status, stderr }, { command, status: 0, stderr: '' });
+  return stdout;
+}
