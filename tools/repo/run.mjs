@@ -14,8 +14,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const progressIntervalMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-// `prepare` also runs after each install in a clone, including the one below. npm sets this variable
-// only when it prepares this repository as a dependency of another project.
+// `prepare` also runs after each install in a clone, including the one below. npm sets this
+// variable only when it prepares this repository as a dependency of another project.
 if (process.argv[2] === 'prepare' && process.env.npm_package_resolved === undefined) process.exit();
 
 const steps = parseCommandLine();

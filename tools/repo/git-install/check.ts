@@ -1,6 +1,6 @@
 /**
- * `npm run check -- install [names…]`: installs RSL in empty projects outside the checkout, with the
- * commands that the README and docs/guide/installing.md print, and runs the README's example.
+ * `npm run check -- install [names…]`: installs RSL in empty projects outside the checkout, with
+ * the commands of the README and of docs/guide/installing.md, and runs the README's example.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
