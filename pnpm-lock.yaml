@@ -282,7 +282,7 @@ overrides:
   rsl-workspace>@rsl/admin: '-'
   rsl-workspace>@rsl/client: workspace:*
   rsl-workspace>@rsl/config-change: '-'
-  rsl-workspace>@rsl/core: '-'
+  rsl-workspace>@rsl/core: workspace:*
   rsl-workspace>@rsl/log-file: '-'
   rsl-workspace>@rsl/log-nvm: '-'
   rsl-workspace>@rsl/machine: workspace:*
@@ -319,6 +319,9 @@ importers:
       '@rsl/client':
         specifier: workspace:*
         version: link:packages/client
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:packages/core
       '@rsl/machine':
         specifier: workspace:*
         version: link:packages/machine

@@ -36,7 +36,7 @@ overrides:
   rsl-workspace>@rsl/admin: '-'
   rsl-workspace>@rsl/client: workspace:*
   rsl-workspace>@rsl/config-change: '-'
-  rsl-workspace>@rsl/core: '-'
+  rsl-workspace>@rsl/core: workspace:*
   rsl-workspace>@rsl/log-file: '-'
   rsl-workspace>@rsl/log-nvm: '-'
   rsl-workspace>@rsl/machine: workspace:*
