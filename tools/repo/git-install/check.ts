@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { npmNameOf, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
 import { killServers } from '../publishing/rehearsal/processes.ts';
@@ -81,7 +81,9 @@ function checkExample(project: string): void {
   assert.equal(outputOf('node main.mjs', project), expected);
   assert.equal(outputOf('node -C development main.mjs', project), expected);
   // Without `--no`, npx would look for a missing command in the registry.
-  assert.match(outputOf('npx --no --loglevel=error -- rsl --help', project), /create-group/);
+  outputOf('npx --no --loglevel=error -- rsl certs --members 1=127.0.0.1:7001', project);
+  assert.ok(existsSync(join(project, 'certs/ca.crt')));
+  rmSync(join(project, 'certs'), { recursive: true });
 }
 
 async function checkTutorial(app: TutorialApp): Promise<void> {

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { readManifest } from '../publishing/workspace.ts';
+import { dependenciesOf, readManifest } from '../publishing/workspace.ts';
 
 /** The folder of a package in the workspace, and that of its copy. */
 export interface CopiedPackage {
@@ -17,9 +17,11 @@ export interface CopiedPackage {
 export function copyDependencies(packages: readonly CopiedPackage[], folder: string): void {
   const queue = [...packages];
   for (const dependent of queue) {
-    const { dependencies, optionalDependencies } = readManifest(dependent.source);
-    for (const [name, range] of Object.entries({ ...dependencies, ...optionalDependencies })) {
-      if (range.startsWith('workspace:')) continue;
+    const manifest = readManifest(dependent.source);
+    const { optionalDependencies, peerDependenciesMeta } = manifest;
+    const ranges = { ...dependenciesOf(manifest), ...optionalDependencies };
+    for (const [name, range] of Object.entries(ranges)) {
+      if (range.startsWith('workspace:') || peerDependenciesMeta?.[name]?.optional) continue;
       const source = findPackage(name, dependent.source);
       // Such as the binaries of esbuild for other platforms.
       if (source === undefined && optionalDependencies?.[name] !== undefined) continue;
