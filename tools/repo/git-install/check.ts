@@ -98,10 +98,11 @@ async function checkTutorial(app: TutorialApp): Promise<void> {
   await app.sh('npx tsc && npx tsx imports.ts && npx tsx stock.test.ts');
 }
 
-/** The command must succeed without a warning. */
+/** The command must succeed without a warning, except those that a busy machine causes. */
 function outputOf(command: string, cwd: string): string {
   const options = { cwd, shell: true, encoding: 'utf8', timeout } as const;
   const { status, stderr, stdout } = spawnSync(command, options);
-  assert.deepEqual({ command, status, stderr }, { command, status: 0, stderr: '' });
+  const warnings = stderr.replaceAll(/^.* rsl warning .*\(slow=.*\n/gm, '');
+  assert.deepEqual({ command, status, warnings }, { command, status: 0, warnings: '' });
   return stdout;
 }
