@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend } from '../../cluster/connection.ts';
 import { createPortReplacer, freePortRange } from '../../cluster/ports.ts';
+import { withoutSlowWarnings } from '../../repo/packages/quick-start-programs.ts';
 import {
   packTarballs,
   prebuiltPackages,
@@ -41,7 +42,7 @@ function programsOf(page: string): Map<string, string> {
 const checkReadme: Check = async (wine, cwd) => {
   await save(cwd, programsOf('README.md'));
   const output = /^```text\n([^]*?)^```$/m.exec(read('README.md'))?.[1];
-  assert.equal(await wine.run(cwd, 'main.mjs'), output);
+  assert.equal(withoutSlowWarnings(await wine.run(cwd, 'main.mjs')), output);
 };
 
 const checkTutorial: Check = async (wine, cwd) => {

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withoutSlowWarnings } from '../packages/quick-start-programs.ts';
 import { npmNameOf, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
 import { killServers } from '../publishing/rehearsal/processes.ts';
 import { TutorialApp } from '../publishing/rehearsal/tutorial-app.ts';
@@ -102,7 +103,7 @@ async function checkTutorial(app: TutorialApp): Promise<void> {
 function outputOf(command: string, cwd: string): string {
   const options = { cwd, shell: true, encoding: 'utf8', timeout } as const;
   const { status, stderr, stdout } = spawnSync(command, options);
-  const warnings = stderr.replaceAll(/^.* rsl warning .*\(slow=.*\n/gm, '');
+  const warnings = withoutSlowWarnings(stderr);
   assert.deepEqual({ command, status, warnings }, { command, status: 0, warnings: '' });
   return stdout;
 }

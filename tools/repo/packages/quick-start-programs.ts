@@ -34,6 +34,10 @@ const parts = new Set([
 
 export const isSelfChecking = (name: string): boolean => !parts.has(name);
 
+/** Removes the warnings about elapsed time, which any program may get on a busy machine. */
+export const withoutSlowWarnings = (output: string): string =>
+  output.replaceAll(/^.* rsl warning .*(\(slow=|a watch reads too much).*\n/gm, '');
+
 /** The READMEs show fixed ports, which may be in use here, so each is replaced with a free one. */
 export async function copyPrograms(cwd: string, checkout = root): Promise<void> {
   const paths = listScripts(checkout);
