@@ -1,7 +1,7 @@
 # Divides the long tests between .ci/nightly and .ci/publishing. They are the *.long.test.ts files,
 # and the files whose seeds and cases .ci/run only samples.
 
-# 'coverage by simulation' runs coverage.long.test.ts. delay-grid measures a figure for the guide,
+# 'coverage by simulation' runs coverage.long.test.ts. delay-grid only measures, when run by hand,
 # and delays.long.test.ts checks its corners.
 long_files() {
   git ls-files '*.long.test.ts' ':!*/coverage.long.test.ts' ':!*/delay-grid.long.test.ts'
