@@ -46,10 +46,10 @@ const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 /** Parses a batch as specified in docs/reference/wire-format.md. Returns undefined if invalid. */
 function parseReference(bytes: Buffer): readonly SubBatch[] | undefined {
-  if (bytes.length < 32 || bytes[0] !== 1 || bytes[1] !== 1) return undefined;
+  if (bytes.length < 32 || bytes[0] !== 1 || (bytes[1] !== 1 && bytes[1] !== 2)) return undefined;
   const subBatches: SubBatch[] = [];
   let position = 32;
-  while (position < bytes.length) {
+  while (subBatches.length < bytes.readUInt16LE(2)) {
     if (position + 32 > bytes.length) return undefined;
     const [count, length] = [bytes.readUInt32LE(position + 4), bytes.readUInt32LE(position + 24)];
     const kind = bytes.readUInt8(position + 2);
@@ -77,9 +77,9 @@ function parseReference(bytes: Buffer): readonly SubBatch[] | undefined {
     position += length;
   }
   const total = subBatches.reduce((sum, s) => sum + s.commands.length, 0);
-  const countsMatch =
-    subBatches.length === bytes.readUInt16LE(2) && total === bytes.readUInt32LE(4);
-  return countsMatch ? subBatches : undefined;
+  const restBytes = bytes.length - position;
+  const hasRightEnd = bytes[1] === 1 ? restBytes === 0 : restBytes % 6 === 2;
+  return hasRightEnd && total === bytes.readUInt32LE(4) ? subBatches : undefined;
 }
 
 function parseSession(bytes: Buffer, position: number): SubBatchSession {
@@ -102,7 +102,7 @@ function parseWithReader(bytes: Buffer): readonly SubBatch[] | undefined {
   try {
     reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
-    const isNewer = bytes[0] === 1 && (bytes[1] ?? 0) > 1;
+    const isNewer = bytes[0] === 1 && (bytes[1] ?? 0) > 2;
     if (isRslError(error, isNewer ? 'RSL_INCOMPATIBLE' : 'RSL_FRAME_INVALID')) return undefined;
     throw error;
   }
