@@ -69,6 +69,18 @@ test.each([
   expect(await solo.queries['run']?.(500)).toEqual([7, expected]);
 });
 
+test.each(['assert', 'with'])('a package that imports JSON using `%s` is checked', async (word) => {
+  // Only the copy loads the package, because Node 22 refuses `assert`.
+  const query = "return require('attempt').default(() => (row.n = 1))";
+  const { solo } = await start(scanning(query), {
+    'node_modules/attempt/package.json': '{ "main": "index.mjs" }',
+    'node_modules/attempt/one.json': '1',
+    'node_modules/attempt/index.mjs': `import one from './one.json' ${word} { type: 'json' };
+      export default (run) => { try { return run(); } catch ({ code }) { return [one, code]; } };`,
+  });
+  expect(await solo.queries['run']?.(500)).toEqual([1, 'RSL_INVALID_MACHINE']);
+});
+
 test('a file that a scan loads leaves the built-in functions as they were', async () => {
   const { freeze } = Object;
   const { solo } = await start(scanning("return require('lazy')(row)"), {

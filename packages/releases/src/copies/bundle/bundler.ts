@@ -185,6 +185,8 @@ export class Bundler {
       outfile: `${file}.js`,
       write: false,
       target: 'node20',
+      // Node 20 accepts `assert { type: 'json' }`, but the parser does not.
+      supported: { 'import-assertions': false },
       sourcemap: 'inline',
       sourcesContent: false,
       charset: 'utf8',
