@@ -73,7 +73,6 @@ export class Batcher {
   readonly #forwardedToUs: ForwardQueue;
   readonly #quotaPlanner = new QuotaPlanner();
   readonly #spacer: WindowSpacer;
-  /** Holds sub-batches until they are copied into a batch. */
   /** Batches, each a list of sub-batches, that are waiting to be proposed in `#lastBallot`. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
