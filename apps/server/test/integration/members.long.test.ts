@@ -101,13 +101,18 @@ test("a replica does not vote with another member's data or a stale copy of its 
 
   rmSync(group.dataDirectory(3), { recursive: true });
   copyData(staleCopy, group.dataDirectory(3));
-  const restarted = group.start(3);
+  expect(await group.start(3).exitCode).toBe(1);
+  expect(await group.server(3).waitForStderr()).toMatch(/RSL_WRONG_STORE.* is a copy/);
+
+  // The error advises an empty directory.
+  rmSync(group.dataDirectory(3), { recursive: true });
+  const restarted = group.start(3, '--members', group.formatMembers(1, 2, 3));
   const hasAlarm = () => restarted.lines.some(({ alarm }) => alarm === 'needs-renewal');
   await restarted.waitForEvent('ready');
   await expect.poll(hasAlarm).toBe(true);
   const reader = await group.connect(3);
   expect(await reader.call('GET', 'a')).toBe('1');
-  // The stale copy does not vote, so stopping replica 2 leaves the group without a quorum.
+  // The empty replica does not vote, so stopping replica 2 leaves the group without a quorum.
   await group.stop(2);
   client.send('set a 2\r\n');
   expect(JSON.stringify(await client.reply())).toMatch(/RSL_(NOT_LEADER|OUTCOME_UNKNOWN)/);

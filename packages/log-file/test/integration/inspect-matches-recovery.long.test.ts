@@ -57,7 +57,9 @@ async function compareInspectionWithRecovery(
   }
   const { report } = inspected as InspectionResult;
   if (typeof opened === 'string') {
-    expect(opened).toBe('RSL_LOG_CORRUPT');
+    // If neither the identity nor a segment is readable, the files may be another program's.
+    const looksForeign = report.identity === undefined && opened === 'RSL_WRONG_STORE';
+    if (!looksForeign) expect(opened).toBe('RSL_LOG_CORRUPT');
     expect(report.damageCount).toBeGreaterThan(0);
     return report;
   }
