@@ -22,6 +22,7 @@ import {
   describeFailure,
   findUnusedFields,
   findVersionProblem,
+  initialFieldsOf,
   initialStateOf,
   type InitialStates,
   migrate,
@@ -72,6 +73,8 @@ export class MachineReleases implements Releases {
   stateVersion = noState;
   slotChecksum = 0;
   unusedFields: readonly string[] = [];
+  /** The deleted fields that the last loaded snapshot names, until the next switch. */
+  loadedDeletions: readonly string[] = [];
 
   constructor(parts: MachineParts, storage: StateStorage) {
     this.#storage = storage;
@@ -84,6 +87,19 @@ export class MachineReleases implements Releases {
   get hashesStore(): boolean {
     const { code, isChosen } = this.#parts.active;
     return isChosen && code.hashesSql === true;
+  }
+
+  /**
+   * Returns the top-level fields of `state()` that the state lacks. A snapshot names them, because
+   * a restore has no code that could tell them from new fields.
+   */
+  findDeletedFields(): readonly string[] {
+    const { active, tracker } = this.#parts;
+    // Members with an earlier RSL can run any other release, and all members must save equal bytes.
+    if (!active.isChosen || active.code.hashesSql !== true) return this.loadedDeletions;
+    const fields = initialFieldsOf(active.definition);
+    const find = (state: object): string[] => fields.filter((key) => !Object.hasOwn(state, key));
+    return tracker?.read(find, /* memoryBytesMax */ Infinity) ?? [];
   }
 
   checkDurableLog(logger: Logger): void {
@@ -170,6 +186,7 @@ export class MachineReleases implements Releases {
     const keepsBlocks = active.isChosen && active.code.isEarly === true && release.isEarly !== true;
     this.activate(id);
     this.unusedFields = unusedFields;
+    this.loadedDeletions = [];
     work.onSwitch(keepsBlocks || isOwnBackup);
     return undefined;
   }
@@ -195,7 +212,7 @@ export class MachineReleases implements Releases {
       if (version === this.stateVersion) {
         const next = initialStateOf(release.definition);
         initial = next && { next, previous: initialStateOf(previous) };
-        if (initial !== undefined) addNewFields(state, initial);
+        if (initial !== undefined) addNewFields(state, initial, this.loadedDeletions);
       }
       migrate(release.definition, state, { slot, staged, version, through, onMigration });
     };

@@ -42,10 +42,27 @@ export interface InitialStates {
 export const initialStateOf = (definition: AnyDefinition | undefined): object | undefined =>
   typeof definition?.state === 'function' ? createInitialState(definition.state) : undefined;
 
-export function addNewFields(state: object, { next, previous = {} }: InitialStates): void {
+const initialFields = new WeakMap<AnyDefinition, readonly string[]>();
+
+/** Returns the top-level fields of `state()`, which runs only once, because it may be slow. */
+export function initialFieldsOf(definition: AnyDefinition): readonly string[] {
+  if (!initialFields.has(definition)) {
+    const state = initialStateOf(definition) ?? [];
+    initialFields.set(definition, Array.isArray(state) ? [] : Object.keys(state));
+  }
+  return initialFields.get(definition) ?? [];
+}
+
+/** `deleted` are the deleted fields that a backup names. They count if `previous` is unknown. */
+export function addNewFields(
+  state: object,
+  { next, previous }: InitialStates,
+  deleted: readonly string[],
+): void {
   // If the state lacks a field of `previous`, a command has deleted it.
+  const oldFields = new Set(previous === undefined ? deleted : Object.keys(previous));
   for (const [key, value] of Array.isArray(next) ? [] : Object.entries(next))
-    if (!Object.hasOwn(state, key) && !Object.hasOwn(previous, key)) Reflect.set(state, key, value);
+    if (!Object.hasOwn(state, key) && !oldFields.has(key)) Reflect.set(state, key, value);
 }
 
 const unusedFieldsMax = 32;

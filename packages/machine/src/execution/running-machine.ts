@@ -387,14 +387,16 @@ export class RunningMachine implements StateMachine {
   // ---- snapshots
 
   save(_version: number, heap?: Heap): ReturnType<StateMachine['save']> {
-    return this.#storage.save({ version: this.releases.stateVersion, slot: this.#slot }, heap);
+    const header = { version: this.releases.stateVersion, slot: this.#slot };
+    return this.#storage.save(header, heap, () => this.releases.findDeletedFields());
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { slot = this.#slot, version } = await this.#storage.load(chunks);
+    const { deletedFields, slot = this.#slot, version } = await this.#storage.load(chunks);
     this.#slot = slot;
     this.#lastBatchSlot = 0;
     this.releases.stateVersion = version;
+    this.releases.loadedDeletions = deletedFields;
     const { state } = this.#active.own.definition;
     if (version === noState && typeof state === 'function')
       this.#tracker?.replace(createInitialState(state));

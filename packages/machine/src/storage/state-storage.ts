@@ -42,6 +42,8 @@ const incompleteHistory = 'incomplete load';
 /** The library's own fields, with which every snapshot begins. */
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
 
+type LoadedHeader = SnapshotHeader & Pick<StateLoader, 'deletedFields'>;
+
 /** What a snapshot of a state on disk has in place of a state. Without `saved`, items follow. */
 export interface CustomState {
   readonly saved?: readonly unknown[];
@@ -114,7 +116,11 @@ export class StateStorage {
     }
   }
 
-  save({ slot, version }: Required<SnapshotHeader>, heap?: Heap): ReturnType<StateMachine['save']> {
+  save(
+    { slot, version }: Required<SnapshotHeader>,
+    heap?: Heap,
+    findDeletedFields = (): readonly string[] => [],
+  ): ReturnType<StateMachine['save']> {
     if (this.#closing !== undefined) throw closedError();
     const { tracker, work } = this.#state;
     const header = { version, work: work.save() };
@@ -122,7 +128,7 @@ export class StateStorage {
     if (tracker !== undefined && version === 0) return saveState({ ...header, state: {} });
     if (tracker !== undefined)
       return saveState(
-        { ...header, state: tracker.root },
+        { ...header, state: tracker.root, findDeletedFields },
         () => new SaveSource(tracker.saves, heap),
       );
     // `save` may read through another connection, which sees only committed changes.
@@ -168,7 +174,7 @@ export class StateStorage {
     throw new RslError('RSL_INVALID_MACHINE', `\`save\` returned ${actual}; ${advice}`);
   }
 
-  async load(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
+  async load(chunks: AsyncIterable<Uint8Array>): Promise<LoadedHeader> {
     if (this.#closing !== undefined) throw closedError();
     const iterator = chunks[Symbol.asyncIterator]();
     const loading = this.#load(iterator);
@@ -180,7 +186,7 @@ export class StateStorage {
     }
   }
 
-  async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
+  async #load(chunks: AsyncIterator<Uint8Array>): Promise<LoadedHeader> {
     const { tracker } = this.#state;
     const isPlain = tracker !== undefined;
     const work = new PendingWork();
@@ -216,7 +222,7 @@ export class StateStorage {
     this.#state.work.replaceWith(work);
     if (slot !== undefined) this.commit({ slot, version });
     this.#isIncomplete = this.isChanging = false;
-    return header;
+    return { ...header, deletedFields: loader.deletedFields };
   }
 
   /** Passes the items to the store's `load`, and throws unless `load` has received all of them. */

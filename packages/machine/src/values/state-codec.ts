@@ -6,6 +6,7 @@
  * chooses could be taken for one of them.
  *
  * If the machine has had timers or effects, parts with their records come first, after the format.
+ * If the state lacks top-level fields of `state()`, a part with their names precedes even those.
  *
  * If the machine's own `save` streams its items, each item follows the state as a part of its own,
  * and a part of length 0 ends the items.
@@ -20,7 +21,7 @@ import { LiveSource, readValue, tokensOf } from './value-codec.ts';
 import { type ObjectBuilder, ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter } from './value-writer.ts';
 
-const formats = { plainState: 1, customSave: 2, work: 3 } as const;
+const formats = { plainState: 1, customSave: 2, work: 3, deletedFields: 4 } as const;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
@@ -39,6 +40,12 @@ export interface VersionedState {
   readonly version: number;
   /** The last executed slot. Present only if `state` comes from the machine's own `save`. */
   readonly slot?: number;
+}
+
+export interface SavedContent extends VersionedState {
+  readonly work?: Iterable<Uint8Array>;
+  /** Is called when the save begins. */
+  readonly findDeletedFields?: () => readonly string[];
 }
 
 /** Supplies the objects of a state as they were when it was created. */
@@ -60,13 +67,14 @@ const openLiveSource = (): PausableSource =>
  * that are held outside the heap.
  */
 export function* saveState(
-  { state, version, slot, work = [] }: VersionedState & { readonly work?: Iterable<Uint8Array> },
+  { state, version, slot, work = [], findDeletedFields }: SavedContent,
   openSource = openLiveSource,
   stepWeight = workBetweenPauses,
 ): Generator<Uint8Array, void, void> {
+  const deletedFields = findDeletedFields?.() ?? [];
   const source = openSource();
   const parts: Uint8Array[] = [];
-  const workParts = encodeWorkParts(work); // Yields nothing after its first use.
+  const firstParts = encodeFirstParts(deletedFields, work); // Yields nothing after its first use.
   const header =
     slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
   const writer = new ValueWriter(header, source, 'state');
@@ -84,13 +92,13 @@ export function* saveState(
       writer.weight = 0;
       writer.names.clear();
       if (!source.mayPause) continue;
-      yield* workParts;
+      yield* firstParts;
       yield* parts.splice(0);
     }
   } finally {
     source.close();
   }
-  yield* workParts;
+  yield* firstParts;
   yield* parts;
 }
 
@@ -105,7 +113,12 @@ function toPart(
   return part;
 }
 
-function* encodeWorkParts(records: Iterable<Uint8Array>): Generator<Uint8Array, void, void> {
+function* encodeFirstParts(
+  deletedFields: readonly string[],
+  records: Iterable<Uint8Array>,
+): Generator<Uint8Array, void, void> {
+  if (deletedFields.length > 0)
+    yield toPart(tokensOf(formats.deletedFields, deletedFields, 'item'));
   let part: Uint8Array[] = [];
   let bytes = 0;
   for (const record of records) {
@@ -137,6 +150,8 @@ export class StateLoader {
   readonly #onWork: ((record: Uint8Array) => void) | undefined;
   /** True once `takeItems` has reached the end of the streamed items. */
   hasAllItems = false;
+  /** The top-level fields of `state()` that the saved state lacks. */
+  deletedFields: readonly string[] = [];
 
   /** `onWork` receives each record of pending work, and `reader` the tokens of the state. */
   constructor(
@@ -212,12 +227,19 @@ export class StateLoader {
       throw foreignSnapshotError({ cause });
     }
     if (tokens[0] === formats.work) return this.#readWork(tokens.slice(1));
+    if (tokens[0] === formats.deletedFields) return this.#readDeletedFields(tokens);
     const [format, version, slot] = tokens as [unknown, number, number];
     const hasSlot = format === formats.customSave && Number.isSafeInteger(slot);
     if ((!hasSlot && format !== formats.plainState) || !Number.isSafeInteger(version))
       throw foreignSnapshotError();
     this.#header = hasSlot ? { version, slot } : { version };
     this.#reader.read(tokens, hasSlot ? 3 : 2);
+  }
+
+  #readDeletedFields(tokens: unknown[]): void {
+    const names = readValue(tokens, /* position */ 1);
+    if (!Array.isArray(names)) throw foreignSnapshotError();
+    this.deletedFields = names.map(String);
   }
 
   #readWork(tokens: readonly unknown[]): void {

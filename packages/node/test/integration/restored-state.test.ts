@@ -52,13 +52,22 @@ test('`createSnapshot` refuses to delete a field that would come back', async ()
   expect(await (await app.startMachine(machine)).queries.read()).toEqual({ admins: [] });
 });
 
-test('a restore for new code adds the new fields', async () => {
+test('a restore for new code adds the new fields, but no deleted one', async () => {
   const { app, backup } = await backUpAfterDeletion(source('admins: []'));
   const dataDir = join(app.folder, 'restored');
   await restoreBackup({ backup, dataDir });
   const { machine } = await app.deploy(source('admins: [], limit: 3'));
   const node = await app.startMachine(machine, { dataDir });
-  expect(await node.queries.read()).toMatchObject({ admins: [], limit: 3 });
+  expect(await node.queries.read()).toEqual({ admins: [], limit: 3 });
+
+  // The backup of a restored group knows of the deletion too.
+  const { location } = await node.backup(join(app.folder, 'again'));
+  await node.close();
+  const lastDir = join(app.folder, 'last');
+  await restoreBackup({ backup: location, dataDir: lastDir });
+  const last = await app.deploy(source('admins: [], limit: 4, tags: []'));
+  const lastNode = await app.startMachine(last.machine, { dataDir: lastDir });
+  expect(await lastNode.queries.read()).toEqual({ admins: [], limit: 3, tags: [] });
 });
 
 test.each([
