@@ -89,6 +89,14 @@ export class CopyGuards {
     }
   }
 
+  /**
+   * Runs what follows a load. That reads imports, which may be getters, and a replica can load code
+   * during any call. So the call must not be blamed for what a getter does.
+   */
+  endLoad(run: () => void): void {
+    runSetUp({ name: 'an import', isTopLevel: isTopLevel(), timeMs: 0, onRead() {} }, run);
+  }
+
   /** Adds the guards against asynchronous work to the global or the module that has `name`. */
   guardAsync(name: string, value: unknown): unknown {
     return this.#async.guard(name, value);

@@ -288,3 +288,13 @@ test('a start warns of an undeclared cache, but not of a table filled at once', 
 test('`cache` refuses a primitive', () => {
   expect(() => cache(0 as never)).toThrow('cache({ value })');
 });
+
+test('finding the module data fails no call, even if the module is evaluated again', async () => {
+  const head = "import { env } from 'node:process'; const home = () => env.HOME;";
+  const app = new TestApp();
+  const source = machineSource('argument === 1 ? performance.now() : argument ?? home()', head);
+  const node = await app.startMachine((await app.deploy(source)).machine);
+  // This mistake makes the next call evaluate the module again.
+  await expect(node.commands.run(1)).rejects.toThrow('performance.now()');
+  expect(await node.commands.run(2)).toBe(2);
+});

@@ -154,7 +154,7 @@ class CopyScript {
     guards.beginCall = hooks.__rslBeginCall;
     const load = (run: () => void, path?: string): void => {
       guards.load(run, (source, refusal, guard) => this.#checkRead(source, refusal, guard, path));
-      hooks.__rslEndLoad?.();
+      guards.endLoad(() => hooks.__rslEndLoad?.());
     };
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
