@@ -87,7 +87,9 @@ test('closes the link of a member that sends joins but never reads the replies',
 });
 
 test('a member restarts and reconnects during a flood at every stage', async () => {
-  const host = await openTestPeer(1);
+  // As on a port that a network can reach, accounts are not looked up.
+  const options = { allowPlaintext: true };
+  const host = await openTestPeer(1, options);
   host.endpoint.setPeers([{ id: 2, addresses: {} }]); // Only the member can dial.
   let isFlooding = true;
   let count = 0;
@@ -103,7 +105,7 @@ test('a member restarts and reconnects during a flood at every stage', async () 
   try {
     await until(() => host.counter('evicted.too-many-connections') > 100, 'the host is full');
     for (let run = 0; run < 3; run++) {
-      const member = await openTestPeer(2);
+      const member = await openTestPeer(2, options);
       member.setPeers(host);
       await waitUntilConnected(host, member);
       const evicted = host.counter('evicted.too-many-connections');
