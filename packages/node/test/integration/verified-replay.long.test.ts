@@ -155,7 +155,7 @@ test('acceptMismatchAt accepts the mismatch of that slot only, and is needed onl
     await group.expectRefusal(1, {}, mismatch);
   }));
 
-test('an offline replay verifies the log, up to a skipped slot or an accepted mismatch', () =>
+test('an offline replay verifies the log, up to an accepted mismatch', () =>
   onFiles(1, {}, async (group) => {
     await group.create();
     await group.stop(1);
@@ -173,11 +173,8 @@ test('an offline replay verifies the log, up to a skipped slot or an accepted mi
       verifiedSlots,
       total: 20,
     });
-    await expect(run({}, { skip: [error.slot] })).rejects.toThrow('would undo its calls');
-    expect(await run({}, { skip: [error.slot], acceptMismatchAt: error.slot })).toEqual({
-      verifiedSlots,
-      total: 5,
-    });
+    for (const options of [{}, { acceptMismatchAt: error.slot }])
+      await expect(run({}, { skip: [error.slot], ...options })).rejects.toThrow('--without');
   }));
 
 test('the records of a member that has diverged do not keep the right code from its data', () =>
