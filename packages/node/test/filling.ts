@@ -1,4 +1,5 @@
 /** A machine whose state grows with each command, and writers that fill it as fast as they can. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Commands, defineMachine, isRslError } from '../src/index.ts';
 
 export const store = defineMachine({
@@ -35,8 +36,9 @@ export async function fill(commands: Store, load: Load): Promise<number> {
         count += 1;
       } catch (error) {
         if (isRslError(error, 'RSL_HEAP_FULL')) return;
-        // On a busy machine, a command can time out.
-        if (!isRslError(error, 'RSL_NOT_LEADER') && !isRslError(error, 'RSL_OUTCOME_UNKNOWN'))
+        // On a busy machine, a command can time out, or be refused because it would.
+        if (isRslError(error, 'RSL_OVERLOADED')) await sleep(100 * Math.random());
+        else if (!isRslError(error, 'RSL_NOT_LEADER') && !isRslError(error, 'RSL_OUTCOME_UNKNOWN'))
           throw error;
       }
     }

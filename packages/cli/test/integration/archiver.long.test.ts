@@ -2,8 +2,7 @@
 import { RslError } from '@rsl/core';
 import { type BankNode, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { silentLogger as logger, startHost, startNode } from '@rsl/node';
-import type { Archive } from '@rsl/snapshot/archive';
-import { ArchiveWriter } from '@rsl/snapshot/src/archive/archive-writer.ts';
+import { type Archive, ArchiveWriter } from '@rsl/snapshot/archive';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { eventually, replayArchive, startArchiver } from '../archiving.ts';
 import { box } from '../machine.ts';

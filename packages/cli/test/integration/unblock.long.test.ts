@@ -19,7 +19,9 @@ test('an innocent command runs again by itself, and the guilty one once unblocke
     const addMany = () => Array.from({ length: 20 }, () => call('add', 7));
     await Promise.allSettled([...addMany(), call('pack', n), ...addMany()]);
     await poll(async () => (await status()).stdout).toContain('slot-stuck');
-    expect((await group.rsl('skip')).stdout).toMatch(/\(\d+ of add, 1 of pack\)/);
+    // The first calls of the burst may have had a slot of their own.
+    const skipped = /\((\d+ of add, 1 of pack|1 of pack, \d+ of add)\)/;
+    expect((await group.rsl('skip')).stdout).toMatch(skipped);
     await poll(() => call('add', 7)).toBeTypeOf('number');
 
     await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
