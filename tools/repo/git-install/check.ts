@@ -33,8 +33,20 @@ const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(chec
 for (const name of names) {
   const check = checks[name];
   assert.ok(check !== undefined, `the names are ${Object.keys(checks).join(', ')}`);
+  if (name === 'pnpm' && !isPnpmSigned()) {
+    console.log('--- SKIPPED the install with pnpm, because the registry serves no signatures');
+    continue;
+  }
   await withTempDir('install', check);
   console.log(`--- ${Math.round(process.uptime())} s: the install with ${name} works`);
+}
+
+/** To build a git dependency, pnpm fetches the version that it pins, and demands its signature. */
+function isPnpmSigned(): boolean {
+  const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    packageManager: string;
+  };
+  return run('npm', ['view', packageManager, 'dist.signatures'], root).trim() !== '';
 }
 
 function listBlocks(page: string, language: string): string[] {
