@@ -23,10 +23,9 @@ const isCoverage = process.env['RSL_WITHOUT_CONTRACTS'] !== undefined;
 const needsOwnProcess = /^vi\.mock\(|\bmemoryUsage\(/m;
 const isolated = tests.filter((file) => needsOwnProcess.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
-const sqlite = tests.filter((file) => file.startsWith('packages/state-sqlite/'));
 const golden = tests.filter((file) => file.endsWith('/simulate-seeds.test.ts'));
 const others = tests.filter(
-  (file) => ![isolated, native, sqlite, golden].some((one) => one.includes(file)),
+  (file) => ![isolated, native, golden].some((one) => one.includes(file)),
 );
 
 /** Built code is included: if Vite loaded it too, a test would see two copies of each class. */
@@ -64,6 +63,8 @@ export default defineConfig({
   ssr: { resolve: { conditions: build.conditions, externalConditions: build.conditions } },
   test: {
     pool: 'forks',
+    // The projects differ in which modules pass through Vite.
+    sharedViteServer: false,
     // These limits only detect a hang. No test may depend on the speed of the machine.
     testTimeout: isLong ? 600_000 : 120_000,
     hookTimeout: 120_000,
@@ -94,15 +95,6 @@ export default defineConfig({
           ...shared,
           globalSetup: [pathOf('tools/repo/native/global-setup.ts')],
           setupFiles: [pathOf('tools/repo/native/skip.ts')],
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'sqlite',
-          include: sqlite,
-          ...shared,
-          globalSetup: [pathOf('tools/repo/native/sqlite-setup.ts')],
         },
       },
     ],

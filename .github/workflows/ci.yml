@@ -1,5 +1,4 @@
-# Runs .ci/run on every push and pull request, on each supported version of Node. macOS and Windows
-# run what a user would.
+# Runs .ci/run on every push and pull request. macOS and Windows run what a user would.
 name: CI
 
 on:
@@ -15,16 +14,12 @@ concurrency:
 
 jobs:
   ci:
-    name: Node ${{ matrix.node }}
+    name: Linux
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     # The tests mount file systems, create network namespaces and boot Debian's kernel.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=4g --volume /tmp:/tmp
     steps:
       - uses: actions/checkout@v4
@@ -54,7 +49,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'macOS'
         run: npm test
       - if: runner.os == 'macOS'

@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 120
     # The tests mount file systems, create network namespaces and boot Debian's kernel.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=4g --volume /tmp:/tmp
     steps:
       - uses: actions/checkout@v4
@@ -37,7 +37,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --volume /tmp:/tmp
     steps:
       - uses: actions/checkout@v4

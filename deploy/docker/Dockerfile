@@ -1,6 +1,6 @@
 # An image of rsl-server, without the native addons for RDMA and persistent memory.
 # From the root of the repository: docker build -f deploy/docker/Dockerfile -t rsl-server:local .
-ARG NODE_VERSION=24
+ARG NODE_VERSION=26
 
 FROM node:${NODE_VERSION}-bookworm-slim AS build
 WORKDIR /src

@@ -14,7 +14,7 @@ export interface Job {
   readonly looksBeyondContracts?: boolean;
 }
 
-/** The options of source-hooks.mjs. */
+/** The options of source-hooks.ts. */
 export interface HookOptions {
   readonly exposesPrivateFields: boolean;
   readonly replacement: { readonly url: string; readonly source: string } | undefined;

@@ -1,11 +1,11 @@
 /** The thread that explores. It loads the protocol only after it has registered its hooks. */
-import { register } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Scenario } from './model/scenario.ts';
 import type { Report, WorkerData } from './run-job.ts';
+import { registerSourceHooks } from './source-hooks.ts';
 
 const { hooks, looksBeyondContracts, memoryMbMax, scenarios } = workerData as WorkerData;
-register('./source-hooks.mjs', import.meta.url, { data: hooks });
+registerSourceHooks(hooks);
 const { explore, noCounts } = await import('./search/explore.ts');
 
 for (const scenario of scenarios) {

@@ -53,7 +53,7 @@ const isOfReadOnlyCommit = (name: string): boolean =>
 /** Splits frames between members, in hex. Each has its length at offset 28. */
 function splitFrames(hex: string): Buffer[] {
   const frames: Buffer[] = [];
-  for (let rest = Buffer.from(hex, 'hex'); rest.length > 0; ) {
+  for (let rest = Buffer.from(hex, 'hex'); rest.length > 0;) {
     const length = rest.length < 32 ? rest.length : Math.max(32, rest.readUInt32LE(28));
     frames.push(rest.subarray(0, length));
     rest = rest.subarray(length);

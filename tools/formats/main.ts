@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { extractCommit, findCommit, workingTree } from '../e2e/mixed-versions/revision.ts';
 import { exitWithUsageError } from '../e2e/suite.ts';
@@ -18,16 +18,11 @@ function run(cwd: string, program: string, ...args: string[]): void {
   if (status !== 0) throw new Error(`"${program} ${args.join(' ')}" failed in ${cwd}`);
 }
 
-/** Compiling SQLite takes minutes, so a checkout with the same driver gets this one's binary. */
+/** The driver of the first two released commits has no binary in its package. */
 function buildSqlite(checkout: string): void {
-  const driverIn = (root: string): string =>
-    fs.realpathSync(join(root, 'packages/state-sqlite/node_modules/better-sqlite3'));
-  const [own, other] = [driverIn(workingTree.root), driverIn(checkout)];
-  const binary = 'build/Release/better_sqlite3.node';
-  const versionOf = (driver: string): string => basename(dirname(dirname(driver)));
-  if (versionOf(own) === versionOf(other) && fs.existsSync(join(own, binary)))
-    fs.cpSync(join(own, binary), join(other, binary));
-  const script = "import('./tools/repo/native/sqlite-setup.ts').then(({ setup }) => setup())";
+  const setUp = './tools/repo/native/sqlite-setup.ts';
+  if (!fs.existsSync(join(checkout, setUp))) return;
+  const script = `import('${setUp}').then(({ setup }) => setup())`;
   run(checkout, process.execPath, ...onSources, '--eval', script);
 }
 

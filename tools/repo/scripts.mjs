@@ -47,7 +47,7 @@ const checks = {
     steps: (args) => [onBuild('tools/repo/git-install/check.ts', ...args)],
   },
   runtimes: {
-    description: 'the quick start runs on Node 20, 22 and 24, Bun and Deno',
+    description: 'the quick start runs on Node, Bun and Deno',
     steps: (args) => [buildCode, onBuild('tools/repo/runtimes/main.ts', ...args)],
   },
   examples: {

@@ -15,7 +15,7 @@ export async function shrinkFailure(
 ): Promise<SeedResult> {
   const signature = failed.failure === undefined ? '' : failureSignature(failed.failure);
   let best = failed;
-  for (let smaller = true; smaller; ) {
+  for (let smaller = true; smaller;) {
     smaller = false;
     for (const candidate of candidatesOf(best)) {
       const failure = await earliestFailure(candidate, signature, run);

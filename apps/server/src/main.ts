@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The entry point of `rsl-server`. README.md describes the command line. */
-import { exitIfNodeCannotLoad } from '@rsl/platform/old-node';
+import { exitIfNodeIsOld } from '@rsl/platform/old-node';
 import { avoidMemoryReducer } from './memory/memory-reducer.ts';
 
-exitIfNodeCannotLoad('rsl-server');
+exitIfNodeIsOld('rsl-server');
 if (process.argv.includes('start') || process.argv.includes('join')) avoidMemoryReducer();
-// A static import would be loaded first, and would make it too late for `avoidMemoryReducer`.
+// A static import would be loaded before the check of the version.
 await import('./cli/run.ts');

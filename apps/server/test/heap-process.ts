@@ -9,7 +9,7 @@ import { subscriberCountsCommand } from '../src/state-commands/pubsub.ts';
 
 function heapBytes(): number {
   // One collection can leave garbage behind that only the next one frees.
-  for (let previous = Infinity; ; ) {
+  for (let previous = Infinity; ;) {
     (globalThis.gc as () => void)();
     const bytes = process.memoryUsage().heapUsed;
     if (bytes >= previous) return previous;

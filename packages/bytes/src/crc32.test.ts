@@ -1,6 +1,6 @@
 /** Compares the CRC-32 implementation with zlib's. */
 import { crc32 as zlibCrc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
 

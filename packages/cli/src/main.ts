@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `rsl`. README.md describes the command line. */
-import { exitIfNodeCannotLoad } from '@rsl/platform/old-node';
+import { exitIfNodeIsOld } from '@rsl/platform/old-node';
 
-exitIfNodeCannotLoad('rsl');
+exitIfNodeIsOld('rsl');
 await import('./run.ts');

@@ -170,8 +170,7 @@ export interface TransferCall {
 }
 
 export type TransferOutcome =
-  | { readonly leader: ReplicaId }
-  | { readonly failure: TransferErrorReason };
+  { readonly leader: ReplicaId } | { readonly failure: TransferErrorReason };
 
 /**
  * The engine's asynchronous operations. Their arguments and results must survive structured

@@ -10,6 +10,7 @@ export type { RecentOutcome, RecentOutcomes } from './ports/recent-outcomes.ts';
 export type { SlotWatchdog, UnfinishedSlot } from './ports/slot-watchdog.ts';
 export type { SkipObjection, SkipProgress, SkipSlotOptions } from './api/skips.ts';
 export * from './api/api.ts';
+export type { TypedEmitter } from './api/typed-emitter.ts';
 export type * from './api/replica-metrics.ts';
 export type * from './api/replica-options.ts';
 export type * from './api/replica-status.ts';

@@ -7,14 +7,7 @@ import { loadAddon } from '@rsl/addon';
 
 /** Mirrors `Status` in `native/log.h`. */
 export type NativeStatus =
-  | 'ok'
-  | 'full'
-  | 'refused'
-  | 'failed'
-  | 'noLog'
-  | 'newer'
-  | 'truncated'
-  | 'corrupt';
+  'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'newer' | 'truncated' | 'corrupt';
 
 /** Implemented in `native/addon.cc`. Holds the file's lock until it is closed. */
 export interface NativeLog {

@@ -141,7 +141,7 @@ export function readHeaderWithin(memory: ByteView, at: number): RecordHeader | u
  */
 export function readMetadataRecords(memory: ByteView, at = 0): LogRecord[] | undefined {
   const records: LogRecord[] = [];
-  for (let offset = at; offset < memory.bytes.length; ) {
+  for (let offset = at; offset < memory.bytes.length;) {
     const header = readHeaderWithin(memory, offset);
     if (header === undefined || isSlotRecord(header)) return undefined;
     const record = readRecord(memory, header);

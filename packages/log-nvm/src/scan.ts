@@ -21,7 +21,7 @@ export interface RingChunk {
  */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
   let memory = byteViewOf(new Uint8Array(Math.max(0, Math.min(chunkBytes, to - from))));
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     const bytes = log.scan(position, to, memory.bytes);
     if (bytes < 0) {
       memory = byteViewOf(new Uint8Array(-bytes));
@@ -104,7 +104,7 @@ export function forEachRecord(
   position: number,
   visit: RecordVisitor,
 ): void {
-  for (let offset = 0; offset < bytes; ) {
+  for (let offset = 0; offset < bytes;) {
     const header = readRecordHeader(memory, offset);
     if (header.kind !== layout.padKind && !isCorruptOutcomes(header))
       visit(memory, header, position + offset);

@@ -43,7 +43,7 @@ async function writeZeros(file: string, bytes: number): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
     const zeros = new Uint8Array(Math.min(chunkBytes, bytes));
-    for (let offset = 0; offset < bytes; ) {
+    for (let offset = 0; offset < bytes;) {
       const { bytesWritten } = await handle.write(
         zeros,
         0,

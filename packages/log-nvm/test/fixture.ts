@@ -33,7 +33,7 @@ export const ringAt = layout.retainedAt + 2 * metadataBytesMax;
 /** Returns the file offset of a slot's first value. The ring must not have wrapped around. */
 export function findValueOffset(file: string, slot: number): number {
   const memory = byteViewOf(fs.readFileSync(file));
-  for (let offset = ringAt; ; ) {
+  for (let offset = ringAt; ;) {
     const stored = readRecordHeader(memory, offset);
     if (isSlotRecord(stored) && stored.slot === slot) return offset + layout.lineBytes;
     offset += recordBytesOf(stored.length);

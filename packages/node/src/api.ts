@@ -1,5 +1,4 @@
 /** The public interface of a node: its options, methods and events. */
-import type { EventEmitter } from 'node:events';
 import type {
   CallOptions,
   CloseOptions,
@@ -18,6 +17,7 @@ import type {
   Session,
   SessionOptions,
   StateMachine,
+  TypedEmitter,
 } from '@rsl/core';
 import type { ClientListener, LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type {
@@ -231,7 +231,7 @@ export type QueriesOf<M> = M extends Machine ? Queries<M> : Record<never, never>
 /** A running member of a group, as in `RslNode<typeof bank>`. */
 export interface RslNode<M extends NodeMachine = NodeMachine>
   extends ElectionControls,
-    EventEmitter<NodeEvents>,
+    TypedEmitter<NodeEvents>,
     TlsControl {
   readonly id: ReplicaId;
   /**

@@ -1,4 +1,4 @@
-/** Tests that nothing starts on a version of Node that is known to corrupt text. */
+/** Tests that nothing starts on a version of Node that is too old. */
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -28,7 +28,7 @@ async function reopen(open: Open, onItem: () => void): Promise<never> {
 
 /** Each attempt fails at once, because its signal has aborted. */
 async function reopenAfterErrors(open: Open): Promise<never> {
-  for (const signal = AbortSignal.abort(); ; ) {
+  for (const signal = AbortSignal.abort(); ;) {
     try {
       for await (const _ of open({ signal }));
     } catch {

@@ -1,6 +1,6 @@
 /** Tests the encoding of handshakes between processes. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   decodeHandshake,

@@ -292,8 +292,8 @@ export function replaceFile(file: string, text: string, options: ReplaceOptions 
 export const hasStableBirthTimes = (): boolean => !isWindows();
 
 /** Returns the free space. A file system that does not report its size counts as unlimited. */
-export function freeBytesOf(stats: fs.StatsFs & { readonly frsize?: number }): number {
-  // Blocks are counted in units of `frsize`, which older versions of Node do not report.
+export function freeBytesOf(stats: Omit<fs.StatsFs, 'frsize'> & { frsize?: number }): number {
+  // Blocks are counted in units of `frsize`, which not every runtime reports.
   const { bavail, blocks, bsize, frsize } = stats;
   return blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * (frsize || bsize);
 }

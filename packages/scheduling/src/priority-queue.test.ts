@@ -1,5 +1,5 @@
 /** Checks the priority queue against a sorted list. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PriorityQueue } from './priority-queue.ts';
 

@@ -9,7 +9,7 @@ export async function* streamContent(
   reader: SnapshotReader,
   onProgress?: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  for (let offset = 0; offset < reader.meta.bytes; ) {
+  for (let offset = 0; offset < reader.meta.bytes;) {
     onProgress?.(offset);
     const chunk = await reader.read(offset, chunkBytes);
     offset += chunk.length;

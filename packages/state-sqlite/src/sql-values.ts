@@ -11,13 +11,9 @@ export type SqlParameter = SqlValue | Readonly<Record<string, SqlValue>>;
 
 export const loneSurrogates = /\p{Surrogate}/gu;
 
-// Node 20 has `toWellFormed`, but the ES2023 types do not.
-const toWellFormed = (text: string): string =>
-  (text as unknown as { toWellFormed(): string }).toWellFormed();
-
 function bindValue(value: unknown): unknown {
   // The bytes of a lone surrogate would depend on the version of V8.
-  if (typeof value === 'string') return toWellFormed(value);
+  if (typeof value === 'string') return value.toWellFormed();
   // The driver binds every number as a REAL, which a TEXT column would store as "1.0".
   return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value as number) : value;
 }

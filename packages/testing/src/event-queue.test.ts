@@ -1,5 +1,5 @@
 /** Property test of the event queue against a sorted list. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 

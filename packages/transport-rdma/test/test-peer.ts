@@ -91,7 +91,7 @@ export class TestPeer {
   /** Sends frames as fast as backpressure allows, and waits until all have been written. */
   async flood(to: number, frames: number, bytes: number): Promise<void> {
     const before = this.counter('framesOut');
-    for (let sent = 0; sent < frames; ) {
+    for (let sent = 0; sent < frames;) {
       if (this.send(to, bytes)) sent += 1;
       else await until(`the queue to ${to} has drained`, () => this.hasDrained(to));
     }

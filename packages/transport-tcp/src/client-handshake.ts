@@ -39,8 +39,7 @@ const refinedReasons = [
 ] as const;
 
 export type ClientRefusalReason =
-  | (typeof codedRefusalReasons)[number]
-  | (typeof refinedReasons)[number]['reason'];
+  (typeof codedRefusalReasons)[number] | (typeof refinedReasons)[number]['reason'];
 
 const refusalDescriptions = {
   'peer-port': "an RSL peer-only port answered; use the replica's client address",

@@ -226,7 +226,7 @@ export class RawClient {
   /** The envelopes received after the handshake, except for those without a channel. */
   get envelopes(): { readonly type: number; readonly channel: number; readonly body: Buffer }[] {
     const envelopes = [];
-    for (let offset = handshakeBytes; offset + envelopeBytes <= this.received.length; ) {
+    for (let offset = handshakeBytes; offset + envelopeBytes <= this.received.length;) {
       const end = offset + envelopeBytes + this.received.readUInt32LE(offset);
       const type = this.received.readUInt8(offset + 4);
       const channel = this.received.readUIntLE(offset + 5, 3);
@@ -296,7 +296,7 @@ export async function startFakeProcess(
     let received = Buffer.alloc(0);
     let hasWelcomed = false;
     socket.on('error', () => {});
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       received = Buffer.concat([received, bytes]);
       if (!hasWelcomed && received.length >= handshakeBytes) {
         hasWelcomed = true;
@@ -414,7 +414,7 @@ export class FaultyProxy {
       this.#sockets.delete(from);
       if (!this.#isBlackholed) enqueue(() => void to.destroy());
     });
-    from.on('data', (bytes) => {
+    from.on('data', (bytes: Buffer) => {
       if (this.#isBlackholed) return;
       enqueue(() => {
         if (to.write(bytes) || from.isPaused()) return;

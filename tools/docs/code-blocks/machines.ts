@@ -9,7 +9,6 @@ import { definitionOf } from '@rsl/machine/internal';
 import { SqliteStore } from '@rsl/state-sqlite';
 import { stateMachineCases, type StateMachineUnderTest } from '@rsl/testing';
 import { build } from 'esbuild';
-import { setup as buildSqlite } from '../../repo/native/sqlite-setup.ts';
 import { messageOf } from './blocks.ts';
 import { type FoundMachine, findMachines } from './find-machines.ts';
 import { brokenMachines, samples, sqliteMachines } from './samples.ts';
@@ -49,7 +48,6 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
     throw new Error(`add sample commands for "${name}" to tools/docs/code-blocks/samples.ts`);
   }
   const isSqlite = sqliteMachines.includes(name);
-  if (isSqlite) await buildSqlite();
   const succeeded = new Set<string>();
   let names = ['bytes'];
   const open = (): StateMachineUnderTest => {

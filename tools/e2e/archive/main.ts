@@ -162,7 +162,7 @@ async function restore(): Promise<number> {
 async function checkRestoredGroup(through: number): Promise<void> {
   const restored = connect<typeof machine>({ addresses, logger });
   const actual: number[] = [];
-  for (let page; (page = await restored.queries.ids(actual.length, patiently)).length > 0; )
+  for (let page; (page = await restored.queries.ids(actual.length, patiently)).length > 0;)
     actual.push(...page);
   assert(await restored.queries.isMigrated(undefined, patiently));
   await restored.close();

@@ -9,7 +9,7 @@ import { run as runSync } from '../../repo/packages/tarballs.ts';
 import { run } from './programs.ts';
 
 /** The build fails if a Dockerfile names another base image. */
-const base = { name: 'node:24-bookworm-slim', suite: 'bookworm', nodeVersion: '24.16.0' };
+const base = { name: 'node:26-bookworm-slim', suite: 'bookworm', nodeVersion: '26.10.0' };
 /** Only detects a hang. */
 const timeoutMs = 1_800_000;
 

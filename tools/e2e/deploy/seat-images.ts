@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { copyExample, packTarballs, prebuiltPackages } from '../../repo/packages/tarballs.ts';
+import { copyExample, packTarballs, smallPackages } from '../../repo/packages/tarballs.ts';
 import type { Images } from './image.ts';
 import { run } from './programs.ts';
 
@@ -12,7 +12,7 @@ export const seatProjectIn = (directory: string): string => join(directory, 'sea
 export async function buildSeatImages(images: Images, directory: string): Promise<void> {
   const cwd = seatProjectIn(directory);
   copyExample('seat-reservation', cwd);
-  for (const tarball of packTarballs(directory, [], prebuiltPackages).values()) {
+  for (const tarball of packTarballs(directory, [], smallPackages).values()) {
     renameSync(tarball, join(cwd, basename(tarball)));
   }
   await run(['sh', '-c', 'npm install --no-audit --no-fund ./*.tgz'], { cwd });

@@ -66,7 +66,7 @@ async function bundleGuest(): Promise<string> {
     outDir: folder,
     outExtension: () => ({ js: '.mjs' }),
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     splitting: false,
     silent: true,
     noExternal: [/.*/],

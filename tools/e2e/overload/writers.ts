@@ -85,7 +85,7 @@ export class Writer {
   #connect(): Socket {
     const { host, port } = this.#endpoint;
     const socket = connect({ host, port, noDelay: true });
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       this.resetIfLate();
       if (this.#socket !== socket) return;
       socket.cork();

@@ -100,7 +100,7 @@ async function runPhase(phase: Phase, work: (group: Group) => Promise<void>): Pr
   await takeSample(phase);
   let isDone = false;
   void Promise.all(groups.map(work)).then(() => (isDone = true));
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     await delay(Math.max(1_000, sampleIntervalMs));
     isLast = isDone;
     await takeSample(phase);

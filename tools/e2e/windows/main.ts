@@ -12,7 +12,7 @@ import { createPortReplacer, freePortRange } from '../../cluster/ports.ts';
 import { withoutSlowWarnings } from '../../repo/packages/quick-start-programs.ts';
 import {
   packTarballs,
-  prebuiltPackages,
+  smallPackages,
   root,
   run,
   withTempDir,
@@ -135,7 +135,7 @@ await withTempDir('windows', async (folder) => {
   const project = join(folder, 'My Documents', 'a project with a long name '.repeat(4).trim());
   mkdirSync(project, { recursive: true });
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  const tarballs = packTarballs(folder, ['server'], prebuiltPackages).values();
+  const tarballs = packTarballs(folder, ['server'], smallPackages).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], project);
   installEsbuild(project);
   const wine = new Wine(folder);

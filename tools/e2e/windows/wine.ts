@@ -9,8 +9,7 @@ import pWaitFor from 'p-wait-for';
 import { run } from '../../repo/packages/tarballs.ts';
 import { cachedFolder } from '../../repo/runtimes/install.ts';
 
-/** This version runs TypeScript without a flag. */
-export const nodeVersion = '22.22.2';
+export const nodeVersion = '26.10.0';
 const preload = fileURLToPath(new URL('./work-around-wine.cjs', import.meta.url));
 /** Only ends a run that hangs. */
 const timeout = 300_000;

@@ -107,7 +107,7 @@ function watchForStalls(group: ServerGroup, index: number): () => Promise<number
   const pid = group.pids[index] as number;
   const state = { isWatching: true, longestMs: 0 };
   const watch = async (): Promise<void> => {
-    for (let beforeMs = cpuMsOf(pid); state.isWatching; ) {
+    for (let beforeMs = cpuMsOf(pid); state.isWatching;) {
       await sleep(pingIntervalMs);
       await group.ping(index);
       const afterMs = cpuMsOf(pid);

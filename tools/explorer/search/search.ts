@@ -164,7 +164,7 @@ export class Search {
       else if (await this.#needs(state, route))
         await this.#apply(state, route.replica, { kind: 'receive', event: route.event });
     }
-    for (let replica = 0; replica < state.sets.length; ) {
+    for (let replica = 0; replica < state.sets.length;) {
       const silent: number[] = [];
       const { moves } = setOf(state, replica);
       for (let index = 0; index < moves.length; index += 1) {

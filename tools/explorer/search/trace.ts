@@ -44,7 +44,7 @@ function stepsTo(
 ): TimedStep[] {
   const steps: TimedStep[] = [];
   let [state, set, time] = [goal, lastSet, derivations.length - 1];
-  for (let cost = set.costs.get(state) as number; cost > 0; ) {
+  for (let cost = set.costs.get(state) as number; cost > 0;) {
     while (time >= 0 && derivations[time]?.replica !== graph.id - 1) time -= 1;
     const derivation = derivations[time];
     const mayHaveStayed = derivation !== undefined && derivation.operation.kind !== 'take';

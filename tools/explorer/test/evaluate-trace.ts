@@ -1,11 +1,11 @@
 /** A thread that runs a printed trace as code, and posts the message of any error. */
-import { register } from 'node:module';
 import { runInThisContext } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { HookOptions } from '../run-job.ts';
+import { registerSourceHooks } from '../source-hooks.ts';
 
 const { code, hooks } = workerData as { code: string; hooks: HookOptions };
-register('../source-hooks.mjs', import.meta.url, { data: hooks });
+registerSourceHooks(hooks);
 const { replay } = await import('../replay.ts');
 
 const run = runInThisContext(`async (replay) => { ${code} }`) as (f: unknown) => Promise<void>;

@@ -21,6 +21,7 @@ export async function importInstrumented(
   files: readonly string[],
 ): Promise<FuzzTarget> {
   const data = { includes: files, excludes: [], coverage: true };
+  // Jazzer.js has only an asynchronous hook, which `registerHooks` cannot run.
   register('./instrument-hooks.mjs', import.meta.url, { data });
   const module = (await import(`${pathToFileURL(path).href}?instrumented`)) as {
     target: FuzzTarget;

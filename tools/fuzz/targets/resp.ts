@@ -17,7 +17,7 @@ function parseChunks(
 ): boolean {
   const parser = new RequestParser(limits);
   try {
-    for (const chunk of chunks) for (parser.push(chunk); parser.next(); ) onCommand(parser);
+    for (const chunk of chunks) for (parser.push(chunk); parser.next();) onCommand(parser);
     return false;
   } catch (error) {
     if (error instanceof ProtocolError || error instanceof RequestTooLargeError) return true;
@@ -44,7 +44,7 @@ const requests: Decoder = {
   run(input, measure) {
     const bytes = Buffer.from(input.subarray(2));
     const chunks: Buffer[] = [];
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       chunks.push(bytes.subarray(start, (start += 1 + (input[chunks.length % 2] ?? 0))));
     }
     measure(() => parseChunks(chunks, () => {}));

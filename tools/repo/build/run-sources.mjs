@@ -2,9 +2,10 @@
  * Lets Node run the TypeScript sources, on the main thread and on every worker thread:
  * `node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs some-file.ts`
  */
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
+import { load } from './strip-types.mjs';
 
 // Enable contracts exactly when the packages have them: in sources and in the development build.
 globalThis.CONTRACTS = !import.meta.resolve('@rsl/core').includes('/dist/production/');
 
-register('./strip-types.mjs', import.meta.url);
+registerHooks({ load });

@@ -1,25 +1,26 @@
 /**
  * A module hook that replaces type annotations with spaces, so stack traces need no source map.
  *
- * Every worker thread loads this file, and the tests start hundreds of threads. It therefore caches
- * its output by content and loads the TypeScript parser only on a cache miss.
+ * Node would strip the types again in each of the hundreds of threads and processes that the tests
+ * start. This hook caches its output by content, and loads the parser only on a cache miss.
  */
 import { hash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 const cache = fileURLToPath(new URL('../../../node_modules/.cache/strip-types', import.meta.url));
 
-export async function load(url, context, nextLoad) {
+export function load(url, context, nextLoad) {
   if (!url.startsWith('file:') || !url.endsWith('.ts')) return nextLoad(url, context);
   const source = readFileSync(new URL(url), 'utf8');
   const cached = `${cache}/${hash('sha256', source)}`;
-  if (!existsSync(cached)) writeAtomically(cached, await stripTypes(source, url));
+  if (!existsSync(cached)) writeAtomically(cached, stripTypes(source, url));
   return { format: 'module', source: readFileSync(cached), shortCircuit: true };
 }
 
-async function stripTypes(source, url) {
-  const { default: blankSpace } = await import('ts-blank-space');
+function stripTypes(source, url) {
+  const { default: blankSpace } = createRequire(import.meta.url)('ts-blank-space');
   return blankSpace(source, (node) => {
     const text = source.slice(node.pos, node.end).trim();
     throw new SyntaxError(`${url} uses TypeScript syntax that cannot be erased: ${text}`);

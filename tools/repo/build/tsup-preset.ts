@@ -104,7 +104,7 @@ function configureJavaScript(
     entry: { ...buildOptions.entry },
     format: ['esm'],
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     // esbuild inlines the empty contracts after dropping unused code, so a second pass is needed.
     // That pass takes most of the time and removes only dead code, so `npm start` skips it.

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { load } from './strip-types.mjs';
 
-for (const folder of process.argv.slice(2)) await loadAll(folder);
+for (const folder of process.argv.slice(2)) loadAll(folder);
 
-async function loadAll(folder) {
+function loadAll(folder) {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory() && entry.name !== 'node_modules') await loadAll(path);
-    else if (entry.name.endsWith('.ts')) await load(pathToFileURL(path).href);
+    if (entry.isDirectory() && entry.name !== 'node_modules') loadAll(path);
+    else if (entry.name.endsWith('.ts')) load(pathToFileURL(path).href);
   }
 }

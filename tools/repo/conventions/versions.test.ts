@@ -31,7 +31,7 @@ test.each(manifests)('$name has the other packages as peers, with caret ranges',
 });
 
 test.each(manifests)('$name admits only the versions of Node that start', (manifest) => {
-  expect(manifest).toHaveProperty('engines', { node: '^20.19 || ^22.12 || >=23.2' });
+  expect(manifest).toHaveProperty('engines', { node: '>=26' });
 });
 
 test('the stores and transports import nothing that a third party lacks', () => {

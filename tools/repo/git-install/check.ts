@@ -7,7 +7,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withoutSlowWarnings } from '../packages/quick-start-programs.ts';
-import { npmNameOf, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
+import { npmNameOf, smallPackages, root, run, withTempDir } from '../packages/tarballs.ts';
 import { killServers } from '../publishing/rehearsal/processes.ts';
 import { TutorialApp } from '../publishing/rehearsal/tutorial-app.ts';
 
@@ -106,7 +106,7 @@ async function checkTutorial(app: TutorialApp): Promise<void> {
   } finally {
     await killServers();
   }
-  const imports = prebuiltPackages.map((name) => `import '${npmNameOf(name)}';\n`);
+  const imports = smallPackages.map((name) => `import '${npmNameOf(name)}';\n`);
   writeFileSync(join(app.folder, 'imports.ts'), imports.join(''));
   await app.sh('npx tsc && npx tsx imports.ts && npx tsx stock.test.ts');
 }

@@ -10,7 +10,7 @@ import { basename, dirname, join } from 'node:path';
 import {
   npmNameOf,
   packTarballs,
-  prebuiltPackages,
+  smallPackages,
   root,
   run,
   withTempDir,
@@ -24,8 +24,8 @@ rmSync(folder, { recursive: true, force: true });
 await withTempDir('git-install', (temp) => {
   for (const [name, tarball] of packTarballs(temp)) unpack(tarball, pathOf(name));
 });
-// Users of SQLite install its driver themselves, so that nobody else waits for its addon.
-const sources = prebuiltPackages.map((name) => ({
+// Users of SQLite install its driver themselves, so that nobody else downloads its binaries.
+const sources = smallPackages.map((name) => ({
   source: join(root, 'packages', name),
   copy: pathOf(npmNameOf(name)),
 }));

@@ -33,7 +33,6 @@ export function installDependencies(
   cwd: string,
   examples: readonly string[],
   tarballs: ReadonlyMap<string, string>,
-  isLarge = false,
 ): void {
   const thirdParty = examples
     .map(readManifest)
@@ -43,8 +42,5 @@ export function installDependencies(
   const dependencies = Object.fromEntries([...thirdParty, ...own]);
   const manifest = { private: true, type: 'module', dependencies };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest));
-  // better-sqlite3 compiles SQLite if it cannot download a binary. Optimizing it takes minutes.
-  const env = { JOBS: 'max', ...(isLarge ? {} : { CFLAGS: '-O0', CXXFLAGS: '-O0' }) };
-  const options = { env, timeoutMs: timeoutMsOf(isLarge) };
-  run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd, options);
+  run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd);
 }

@@ -37,7 +37,7 @@ await withTempDir('examples', (folder) => {
   const timer = new StepTimer();
   const sources = names.map((name) => join(root, 'examples', name));
   timer.time('install', () =>
-    installDependencies(folder, sources, packTarballs(folder, ['server']), isLarge),
+    installDependencies(folder, sources, packTarballs(folder, ['server'])),
   );
   timer.time('types', () => checkTypes(folder));
   for (const name of names) {

@@ -29,8 +29,8 @@ export const packages = [
 /** The name on npm of the package in the folder `name`. */
 export const npmNameOf = (name: string): string => (name === 'cli' ? 'rsl' : `@rsl/${name}`);
 
-/** The packages whose installation never compiles anything. Compiling SQLite takes minutes. */
-export const prebuiltPackages = packages.filter((name) => name !== 'state-sqlite');
+/** Leaves out the SQLite store, whose driver brings a large binary for each platform. */
+export const smallPackages = packages.filter((name) => name !== 'state-sqlite');
 
 /** Runs `work` in a temporary folder and deletes the folder afterwards. */
 export async function withTempDir(

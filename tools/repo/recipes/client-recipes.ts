@@ -2,7 +2,7 @@
 import { readBlock } from './page.ts';
 import type { Recipe } from './recipe.ts';
 
-const typescript = ['typescript@6.0.3', '@types/node@20.19.43'];
+const typescript = ['typescript@6.0.3', '@types/node@26.6.13'];
 
 /** Has the type of the machine in counter-group.ts. A bundle that includes this file fails. */
 const machine = `
@@ -129,7 +129,7 @@ export const clientRecipes: readonly Recipe[] = [
       'next@16.5.3',
       'react@19.3.1',
       'react-dom@19.3.1',
-      '@types/react@19.3.4',
+      '@types/react@19.3.5',
       ...typescript,
     ],
     files: nextFiles,

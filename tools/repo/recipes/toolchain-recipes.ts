@@ -11,12 +11,12 @@ import {
   server,
 } from './shop-files.ts';
 
-const zod = 'zod@4.6.7';
-const typescript = ['typescript@6.0.3', '@types/node@20.19.43'];
+const zod = 'zod@4.7.3';
+const typescript = ['typescript@6.0.3', '@types/node@26.6.13'];
 const jest = ['jest@30.5.2', 'ts-jest@29.4.16'];
 const swc = ['@swc/core@1.16.32', '@swc/jest@0.2.39'];
 const testTimeoutMs = 120_000;
-const vitest = ['vitest@4.1.12', 'vite@8.3.8'];
+const vitest = ['vitest@5.1.2', 'vite@8.4.6'];
 const runVitest = `vitest run --testTimeout=${testTimeoutMs}`;
 
 const manifest = (type: Format, fields: object = {}): string =>
@@ -133,7 +133,7 @@ const nestJs: Recipe = {
     zod,
     ...['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@11.2.16`),
     '@nestjs/cli@11.0.13',
-    '@types/node@20.19.43',
+    '@types/node@26.6.13',
     'reflect-metadata@0.2.2',
     'rxjs@7.8.2',
     'typescript@5.8.3',
@@ -176,7 +176,7 @@ const viteAlias: Recipe = {
 const tsconfigPaths: Recipe = {
   name: 'tsconfig-paths',
   packages: ['@rsl/node'],
-  dependencies: [zod, ...typescript, 'tsc-alias@1.9.13', 'tsx@4.23.16'],
+  dependencies: [zod, ...typescript, 'tsc-alias@1.9.13', 'tsx@4.23.18'],
   files: {
     ...machineFiles('module', '@/prices.js'),
     'tsconfig.json': tsconfig(JSON.parse(readBlock('paths')).compilerOptions),
@@ -199,7 +199,7 @@ function bundleRecipe(name: string, format: Format): Recipe {
   return {
     name,
     packages: ['@rsl/node'],
-    dependencies: [zod, ...typescript, 'esbuild@0.27.7', 'tsup@8.5.1'],
+    dependencies: [zod, ...typescript, 'esbuild@0.28.2', 'tsup@9.0.0'],
     files: { ...machineFiles(format), 'package.json': manifest(format), 'src/server.ts': server },
     commands: [
       ...singleBundles.flatMap((one) => [build(one), failsWith(start, 'separate entry point')]),

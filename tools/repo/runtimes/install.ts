@@ -12,11 +12,9 @@ export interface Runtime {
 
 /** Each runtime continues with the data of the one before, so Node comes both first and last. */
 export const runtimes: readonly Runtime[] = [
-  { name: 'node', version: '20.20.2' },
-  { name: 'node', version: '22.22.3' },
+  { name: 'node', version: '26.1.0' },
   { name: 'bun', version: '1.5.0' },
-  { name: 'deno', version: '2.9.6' },
-  { name: 'node', version: '24.16.0' },
+  { name: 'deno', version: '2.9.10' },
   { name: 'node', version: '26.10.0' },
 ];
 

@@ -1,7 +1,7 @@
 /**
- * `npm run check -- runtimes [node | node@26 | bun | deno]...`: runs the quick start from the
- * packed tarballs on each runtime, and checks what the library's safety depends on. If all versions
- * of Node are selected, it also moves a group from the oldest to the newest.
+ * `npm run check -- runtimes [node | bun | deno]...`: runs the quick start from the
+ * packed tarballs on each runtime, and checks what the library's safety depends on. If Node and Bun
+ * are selected, it also moves a group from one to the other.
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,21 +12,16 @@ import {
   skipPart,
 } from '../../e2e/suite.ts';
 import { checkServersAndClient, copyPrograms } from '../packages/quick-start-programs.ts';
-import { packTarballs, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
+import { packTarballs, smallPackages, root, run, withTempDir } from '../packages/tarballs.ts';
+import { checkDifferingResults } from './differing-results.ts';
 import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
-import { checkNodeUpgrade } from './node-upgrade.ts';
 import { checkAbsentMember, checkRollingUpgrade } from './rolling-upgrade.ts';
 import { checkDeploys, checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
 
 const words = process.argv.slice(2);
-const matches = ({ name, version }: Runtime, word: string): boolean =>
-  word === name || word === `${name}@${Number.parseInt(version)}`;
-if (!words.every((word) => runtimes.some((runtime) => matches(runtime, word))))
-  exitWithUsageError('usage: npm run check -- runtimes [node | node@26 | bun | deno]...');
-const selected = runtimes.filter(
-  (runtime) => words.length === 0 || words.some((word) => matches(runtime, word)),
-);
-const nodes = runtimes.filter(({ name }) => name === 'node');
+if (!words.every((word) => runtimes.some(({ name }) => name === word)))
+  exitWithUsageError('usage: npm run check -- runtimes [node | bun | deno]...');
+const selected = runtimes.filter(({ name }) => words.length === 0 || words.includes(name));
 
 process.env['DENO_NO_UPDATE_CHECK'] = '1';
 // One seed shows that the simulator runs.
@@ -39,7 +34,7 @@ await withTempDir('runtimes', async (folder) => {
   const cwd = join(folder, 'app');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  const tarballs = packTarballs(folder, ['server'], prebuiltPackages).values();
+  const tarballs = packTarballs(folder, ['server'], smallPackages).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], cwd);
   await copyPrograms(cwd);
   cpSync(join(root, 'tools/repo/runtimes/programs'), cwd, { recursive: true });
@@ -51,16 +46,16 @@ await withTempDir('runtimes', async (folder) => {
       counts.skipped += 1;
     }
   }
-  if (nodes.every((node) => selected.includes(node)) && describeMissingMicromamba() === undefined) {
-    const [oldest, newest] = [nodes[0], nodes.at(-1)] as [Runtime, Runtime];
+  const bun = selected.find(({ name }) => name === 'bun');
+  if (bun !== undefined && selected.some(({ name }) => name === 'node')) {
     const checks = {
       'one member at a time': checkRollingUpgrade,
       'a member that stays down': checkAbsentMember,
-      'results that differ': checkNodeUpgrade,
+      'results that differ': checkDifferingResults,
     };
     for (const [title, check] of Object.entries(checks))
-      await runCheck(`node ${oldest.version} and ${newest.version}, ${title}`, () =>
-        check(cwd, install(oldest), install(newest)),
+      await runCheck(`from node to bun, ${title}`, () =>
+        check(cwd, process.execPath, install(bun)),
       );
   }
 });

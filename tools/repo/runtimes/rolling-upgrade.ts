@@ -1,4 +1,4 @@
-/** Changes the version of Node under a group whose results are the same on both, under load. */
+/** Changes the runtime under a group whose results are the same on both, under load. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Alarm, StopVerdict } from '@rsl/core';
@@ -88,16 +88,16 @@ class LoadedGroup extends ProcessGroup {
   }
 }
 
-/** `oldNode` and `newNode` are the paths of the executables. */
-export async function checkRollingUpgrade(cwd: string, oldNode: string, newNode: string) {
+/** `oldPath` and `newPath` are the paths of the executables. */
+export async function checkRollingUpgrade(cwd: string, oldPath: string, newPath: string) {
   await (await LoadedGroup.create(cwd)).run(async (group) => {
-    await group.create(() => oldNode);
-    await group.startLoad(oldNode);
-    for (const execPath of [newNode, oldNode]) {
+    await group.create(() => oldPath);
+    await group.startLoad(oldPath);
+    for (const execPath of [newPath, oldPath]) {
       // One round restarts each member as early as `canStop` allows.
       for (const id of ids) {
         await group.restart(id, execPath);
-        if (execPath === oldNode) continue;
+        if (execPath === oldPath) continue;
         await group.awaitOrders();
         await group.awaitHolding(ids, id !== ids.at(-1));
       }
@@ -109,10 +109,10 @@ export async function checkRollingUpgrade(cwd: string, oldNode: string, newNode:
 }
 
 /** The others stop holding once the only member with another runtime is gone. */
-export async function checkAbsentMember(cwd: string, oldNode: string, newNode: string) {
+export async function checkAbsentMember(cwd: string, oldPath: string, newPath: string) {
   await (await LoadedGroup.create(cwd)).run(async (group) => {
-    await group.create((id) => (id === 3 ? newNode : oldNode));
-    await group.startLoad(oldNode);
+    await group.create((id) => (id === 3 ? newPath : oldPath));
+    await group.startLoad(oldPath);
     await group.awaitHolding(ids, true);
     await group.awaitOrders();
     await group.stopLoad(3);
@@ -122,8 +122,8 @@ export async function checkAbsentMember(cwd: string, oldNode: string, newNode: s
     for (const id of [1, 2]) assert.equal(await group.call(id, 'isHolding'), false);
     await group.finish([1, 2]);
     // Nor do they hold after a crash of their own.
-    await Promise.all([1, 2].map((id) => group.start(id, oldNode)));
-    await group.startLoad(oldNode, [1, 2]);
+    await Promise.all([1, 2].map((id) => group.start(id, oldPath)));
+    await group.startLoad(oldPath, [1, 2]);
     await group.awaitHolding([1, 2], false);
     await group.finish([1, 2]);
   });

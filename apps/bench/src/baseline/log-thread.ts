@@ -43,7 +43,7 @@ export function runWriteLoop(): void {
     const length = control[lengthIndex] ?? 0;
     const buffer = new Uint8Array(sharedBuffers, (writeCount % 2) * bufferBytes, length);
     if (position + length > fileBytes) position = 0;
-    for (let written = 0; written < length; ) {
+    for (let written = 0; written < length;) {
       written += writeSync(fd, buffer, written, length - written, position + written);
     }
     position += length;

@@ -54,7 +54,7 @@ class BaselineReplica {
   serve(socket: Socket): void {
     this.#upstream = socket;
     socket.on('error', () => {});
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       for (const follower of this.#followers) follower.write(bytes);
       if (this.#log === undefined) this.#onDurable(bytes.length);
       else this.#log.append(bytes);

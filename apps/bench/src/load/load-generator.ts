@@ -95,7 +95,7 @@ export class LoadGenerator {
 
   /** Sends `count` commands in an open loop. Their latency is measured from `dueMs`. */
   send(count: number, dueMs: number): void {
-    for (let unsent = count; unsent > 0; ) unsent -= this.#sendBatch(unsent, dueMs, 'open-loop');
+    for (let unsent = count; unsent > 0;) unsent -= this.#sendBatch(unsent, dueMs, 'open-loop');
   }
 
   /** Stops sending, and resolves once no command is in flight. */

@@ -64,8 +64,7 @@ test('breadth has the right result in every operation', async () => {
   type Titles = { title: string }[];
   const report = parseLastJsonLine(stdout) as Record<'failed' | 'operations' | 'skipped', Titles>;
   expect(report.failed).toEqual([]);
-  // The addon of SQLite may not have been compiled.
-  expect(report.skipped.filter(({ title }) => title !== 'sqlite')).toEqual([]);
+  expect(report.skipped).toEqual([]);
   const titles = [...report.operations, ...report.skipped].map(({ title }) => title.split(':')[0]);
   expect(new Set(titles)).toEqual(new Set(sectionNames));
   expect(code).toBe(0);

@@ -137,7 +137,7 @@ export class WaiterExecutor {
     const { waiters } = this.#keyspace;
     const registration = this.#registration;
     // Repeat, because a waiter such as BLMOVE can make another key ready.
-    for (let hasServed = true; hasServed; ) {
+    for (let hasServed = true; hasServed;) {
       waiters.updateReadiness();
       if (registration === undefined || registration.readyQueues.size === 0) return;
       if (!this.#mayServe) return;

@@ -10,13 +10,7 @@ export type BulkFormat = 'text' | 'bytes';
  * the reply to a transaction.
  */
 export type Reply =
-  | string
-  | Uint8Array
-  | number
-  | bigint
-  | null
-  | ApplicationError
-  | readonly Reply[];
+  string | Uint8Array | number | bigint | null | ApplicationError | readonly Reply[];
 
 /**
  * Decodes a reply, and throws it if it is an error. Also throws if `result` is empty, which is how

@@ -130,7 +130,7 @@ export class Connection implements ClientContext {
     this.#sentScripts = new SentScripts(server.machine, this.#memory, shared.scriptSources, this);
     this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
     this.#router = this.#createRouter(shared);
-    socket.on('data', (chunk) => this.#onData(chunk));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('end', () => this.#pump());
   }
 

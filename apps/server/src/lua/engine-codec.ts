@@ -100,7 +100,7 @@ export function decodeCommand(
   let name: string | undefined;
   args.resetTo(bytes);
   // Skip the 4-byte count.
-  for (let end = rangeStart + 4; end < rangeEnd; ) {
+  for (let end = rangeStart + 4; end < rangeEnd;) {
     const start = end + 4;
     end = start + readLength(bytes, end);
     if (end > rangeEnd) throw new ScriptAbort('fault');
@@ -121,7 +121,7 @@ export function writeText(bytes: Buffer, offset: number, text: string): number {
 export function decodeList(bytes: Buffer): string[] {
   if (bytes[0] !== tags.array) throw new ScriptAbort('fault');
   const items: string[] = [];
-  for (let offset = headerBytes; offset < bytes.length; ) {
+  for (let offset = headerBytes; offset < bytes.length;) {
     const isInteger = bytes[offset] === tags.integer;
     const length = isInteger ? numberBytes : readLength(bytes, offset + 1);
     const start = checkRange(bytes, offset + headerBytes, length);

@@ -8,15 +8,12 @@ import { heapBytesNeededFor, planMemory, readNodeFlags } from './memory-plan.ts'
 
 const MiB = 1024 * 1024;
 
-/** The type of `process.execve`, which was added in Node 22.15. */
-type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
-
 /**
  * Restarts Node with a higher heap limit if needed, in which case this function never returns. Call
  * it before anything is opened or logged.
  */
 export function raiseHeapLimit(maxMemory: number | undefined): void {
-  const { execve } = process as { execve?: Execve };
+  const { execve } = process;
   if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
   // Keep a heap limit that the operator has set explicitly.
   if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;

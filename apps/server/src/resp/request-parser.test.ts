@@ -1,5 +1,5 @@
 /** Tests RequestParser with valid, invalid and arbitrarily split input. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProtocolError, RequestTooLargeError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';

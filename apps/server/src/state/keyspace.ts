@@ -32,15 +32,7 @@ const stepsPerExpiry = 20;
 
 /** The classes of Redis's keyspace notifications. */
 export type EventClass =
-  | 'generic'
-  | 'string'
-  | 'list'
-  | 'set'
-  | 'hash'
-  | 'zset'
-  | 'stream'
-  | 'expired'
-  | 'new';
+  'generic' | 'string' | 'list' | 'set' | 'hash' | 'zset' | 'stream' | 'expired' | 'new';
 
 export class Keyspace {
   readonly undoLog = new UndoLog();
@@ -320,7 +312,7 @@ export class Keyspace {
     if (this.totalBytes > memoryBytesMax) this.scripts.tryFree(this.totalBytes - memoryBytesMax);
     this.pubsub.counts.beginSlot(this.timeMs, backgroundSteps);
     this.waiters.beginSlot(this.timeMs, backgroundSteps);
-    for (let stepsLeft = backgroundSteps; stepsLeft > 0; ) {
+    for (let stepsLeft = backgroundSteps; stepsLeft > 0;) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.#expire(first);

@@ -1,5 +1,5 @@
 /** Compares a paged string with a plain one, under writes at and around the page boundaries. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pageBytes, PagedString } from './paged-string.ts';
 

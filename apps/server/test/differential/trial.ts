@@ -63,7 +63,7 @@ function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[]
 /** Follows the cursor to the end, and returns all items. */
 async function finishScan(client: TypedClient, words: Words, firstReply: Frame): Promise<Frame> {
   const items: Frame[] = [];
-  for (let reply = firstReply; ; ) {
+  for (let reply = firstReply; ;) {
     const [cursor, page] = itemsOf(reply);
     if (typeof reply === 'string' || typeof cursor !== 'string' || typeof page !== 'object')
       return reply;

@@ -3,7 +3,7 @@ import { DivergedError } from '@rsl/core';
 import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
 import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
 import { respError, RespReader } from '@rsl/fixtures/server/resp-reader.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerUnderTest } from '../server-under-test.ts';
 

@@ -1,6 +1,6 @@
 /** `save` returns a point-in-time view of the state, which later commands must not affect. */
 import { Database } from '@rsl/fixtures/server/database.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyValueMachine } from '../../src/key-value-machine.ts';
 

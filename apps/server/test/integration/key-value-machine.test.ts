@@ -1,6 +1,6 @@
 /** Determinism, snapshots and bundle execution in `KeyValueMachine`. */
 import { parseStateCommand, Database } from '@rsl/fixtures/server/database.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BundleWriter } from '../../src/bundle/bundle-writer.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';

@@ -1,5 +1,5 @@
 import { Database } from '@rsl/fixtures/server/database.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 /** The algorithm of Redis, with a table of lengths. Returns the matching offsets, last first. */
@@ -14,7 +14,7 @@ function findPairs(a: string, b: string): number[][] {
     }
   }
   const pairs: number[][] = [];
-  for (let [i, j] = [a.length, b.length]; i > 0 && j > 0; ) {
+  for (let [i, j] = [a.length, b.length]; i > 0 && j > 0;) {
     if (a[i - 1] === b[j - 1]) pairs.push([--i, --j]);
     else if (at(i - 1, j) > at(i, j - 1)) i--;
     else j--;

@@ -39,7 +39,7 @@ async function overwrite(
   onTestFinished(() => node.close());
   if (node.status().configuration === 0) await node.createGroup();
   const value = new Uint8Array(400_000);
-  for (let written = 0; written < bytes; ) {
+  for (let written = 0; written < bytes;) {
     try {
       await node.commands.set(value, { timeoutMs: 60_000 });
       written += value.length;

@@ -55,12 +55,11 @@ test('sets the growth of the heap only if the operator has not', () => {
 });
 
 test.for([
-  ['11.3.244', [], [['--gc-memory-reducer-start-delay-ms=2147483647']]],
-  ['12.4.254', [], [['--memory-reducer-gc-count=0']]],
-  ['12.4.254', ['--memory-reducer'], []],
-] as const)('avoids the memory reducer of V8 %s, given the flags %j', ([v8, execArgv, calls]) => {
+  [[], [['--memory-reducer-gc-count=0']]],
+  [['--memory-reducer'], []],
+] as const)('avoids the memory reducer, given the flags %j', ([execArgv, calls]) => {
   vi.mocked(setFlagsFromString).mockClear();
-  runWith({ execArgv, versions: { v8 } }, avoidMemoryReducer);
+  runWith({ execArgv }, avoidMemoryReducer);
   expect(vi.mocked(setFlagsFromString).mock.calls).toEqual(calls);
 });
 

@@ -69,7 +69,7 @@ export class SourceFinder {
       return (isDecided ||= rankOf(one) === 0);
     };
     // The replies may name further members.
-    for (let targets = this.#listTargets(tried); targets.length > 0 && !isDecided; ) {
+    for (let targets = this.#listTargets(tried); targets.length > 0 && !isDecided;) {
       await new Promise<unknown>((resolve) => {
         const probes = targets.map((target) =>
           this.#probe(target).then(

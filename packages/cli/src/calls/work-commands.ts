@@ -41,7 +41,7 @@ function addFamily(root: Command, family: Family): Command {
 
 const printItems = (family: Family, flags: RemoteFlags): Promise<void> =>
   withAnyNode(flags, async (node) => {
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page: Page = await node.call(`${family}.list`, { after });
       for (const { argsJson, ...item } of page) {
         const args: unknown = JSON.parse(argsJson);

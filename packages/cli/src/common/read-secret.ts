@@ -53,7 +53,7 @@ function readUpTo(path: string, bytesMax: number): Buffer {
     // from resolving symbolic links.
     if (!fstatSync(descriptor, { bigint: true }).isFile()) pipesRead++;
     const chunks: Buffer[] = [];
-    for (let bytesLeft = bytesMax; bytesLeft > 0; ) {
+    for (let bytesLeft = bytesMax; bytesLeft > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(bytesLeft, chunkBytes));
       const length = readSync(descriptor, chunk);
       if (length === 0) break;

@@ -184,7 +184,7 @@ test("a member's certificate reads any amount of status, until the member is rem
     return connection;
   };
   const member = await connect();
-  for (let bytes = 0; bytes < 64 * 1024; )
+  for (let bytes = 0; bytes < 64 * 1024;)
     bytes += JSON.stringify(await member.call('node.status')).length;
 
   await group.node(1).members.remove(2, { timeoutMs: longWait.timeout });

@@ -32,7 +32,7 @@ import { type ClientOptions, type QueryOptions, validateClientOptions } from './
 import { decodeQueryResult, encodeQuery, QueryApi } from './query-api.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 
-const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
+const readChannel = tracingChannel<ReadMessage>('rsl:read');
 
 /**
  * A connection to a group. Call its methods only from the thread that created it. Like a socket, a

@@ -1,6 +1,6 @@
 /** Tests the encoding and validation of client protocol messages. */
 import { FrameWriter } from '@rsl/core/src/codec/frame.ts';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   encodeClientMessage,
@@ -20,15 +20,15 @@ const u32 = fc.nat({ max: 2 ** 32 - 1 });
 const u53 = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const bytes = fc.uint8Array({ maxLength: 200 });
 const text = fc.string({ maxLength: 60 });
-const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
+const kind = <K extends string>(name: K): fc.Arbitrary<K> => fc.constant(name);
 
-const wireError: Arbitrary<WireError> = fc.record({
+const wireError: fc.Arbitrary<WireError> = fc.record({
   code: text,
   outcome: fc.constantFrom('not-executed', 'executed', 'unknown', 'none'),
   message: text,
 });
 
-const requestBody: Arbitrary<RequestBody> = fc.oneof(
+const requestBody: fc.Arbitrary<RequestBody> = fc.oneof(
   fc.record({ what: kind('open'), ttlMs: u32 }),
   fc.record({ what: kind('use'), session: text, acknowledged: u53 }),
   fc.record({ what: kind('close'), session: text }),
@@ -43,7 +43,7 @@ const value = fc.record({ bytes });
 const changes = fc.array(fc.record({ id: u32, isFailure: fc.boolean(), value }));
 const ids = fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }));
 
-const message: Arbitrary<ClientMessage> = fc.oneof(
+const message: fc.Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('hello'), version: u16, group: text }),
   fc.record({
     kind: kind('welcome'),

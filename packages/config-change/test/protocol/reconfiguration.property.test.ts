@@ -1,5 +1,5 @@
 /** Property test of reconfiguration under crashes, partitions, packet loss and lost stores. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test, vi } from 'vitest';
 import { MembershipChange } from '../../src/protocol/membership-change.ts';
 import { Scenario, type ScenarioAction } from './scenario.ts';

@@ -1,5 +1,4 @@
 /** The public interface of a replica: its methods, their options, and its events. */
-import type { EventEmitter } from 'node:events';
 import type { CallOptions, ProposeOptions, ReadLevel, ResultListener } from './call-types.ts';
 import type { ElectionControls } from './election-api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -15,6 +14,7 @@ import type { ReplicaInternals } from './replica-internals.ts';
 import type { RelayLoad, RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 import type { PeerReport, ReplicaStatus } from './replica-status.ts';
 import type { SkipProgress, SkipSlotOptions } from './skips.ts';
+import type { TypedEmitter } from './typed-emitter.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from './replica-metrics.ts';
 
 export type { CallOptions, ProposeOptions, ReadLevel, ResultListener };
@@ -195,7 +195,7 @@ export interface ExecutedStreamOptions {
 
 /** A running replica. Call its methods only from the thread that started it. */
 export interface Replica<C = Uint8Array, R = Uint8Array>
-  extends EventEmitter<ReplicaEvents>,
+  extends TypedEmitter<ReplicaEvents>,
     ElectionControls {
   readonly id: ReplicaId;
   /** For the other `@rsl` packages only. An object that wraps a replica must pass it on. */

@@ -72,8 +72,8 @@ export interface StopMessage extends DiagnosticSource {
   readonly error: RslError | undefined;
 }
 
-export const commandChannel = tracingChannel<unknown, CommandMessage>('rsl:command');
-export const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
+export const commandChannel = tracingChannel<CommandMessage>('rsl:command');
+export const readChannel = tracingChannel<ReadMessage>('rsl:read');
 export const slotDiagnostics = channel('rsl:slot');
 const leadershipDiagnostics = channel('rsl:leadership');
 const membershipDiagnostics = channel('rsl:membership');

@@ -1,5 +1,5 @@
 /** Tests leadership events, signals and fencing tokens. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Leadership } from '../api/api.ts';
 import type { EmitEvent } from '../api/events.ts';

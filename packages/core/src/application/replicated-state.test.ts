@@ -1,7 +1,7 @@
 /** Tests saving and loading snapshot images. */
 import { crc32 } from '@rsl/bytes';
 import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';

@@ -242,7 +242,7 @@ export class SlotPlan implements Batch {
       return;
     }
     this.#sessions.acknowledge(session, header.acknowledged);
-    for (let i = 0; i < count; ) {
+    for (let i = 0; i < count;) {
       i += this.#planRun(session, header.firstSequence + i, first + i, count - i);
     }
   }
@@ -332,8 +332,8 @@ export class SlotPlan implements Batch {
   retainResults(): void {
     for (const { count, position, sequence, session } of this.#runs) {
       if (!this.#sessions.isOpen(session)) continue;
-      for (let i = 0, end = 0; i < count; ) {
-        for (end = Math.max(i, end); end < count && this.hasResult(position + end); ) end += 1;
+      for (let i = 0, end = 0; i < count;) {
+        for (end = Math.max(i, end); end < count && this.hasResult(position + end);) end += 1;
         const chunk = end > i && this.results.copyChunk(sequence + i, position + i, end - i);
         if (chunk) this.#sessions.retain(session, chunk);
         i += chunk ? chunk.ends.length : 1;

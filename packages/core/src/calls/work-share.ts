@@ -149,7 +149,7 @@ export class WorkLane {
   /** Runs `steps` to their end, in as many turns as they need. The first may run synchronously. */
   async run(user: unknown, steps: Iterator<unknown>): Promise<void> {
     if (this.mustWait) await this.turn(user);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const startMs = this.clock.nowMs();
       do isDone = steps.next().done === true;
       while (!isDone && !this.shouldYield(startMs));

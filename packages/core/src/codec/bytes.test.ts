@@ -1,5 +1,5 @@
 /** Tests ByteWriter, ByteReader and copyBytes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyBytes } from '@rsl/bytes';
 import { ByteReader, ByteWriter } from './bytes.ts';

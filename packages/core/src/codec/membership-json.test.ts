@@ -1,5 +1,5 @@
 /** Tests the JSON form of a membership. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { membershipFromJson, membershipToJson } from './membership-json.ts';
 

@@ -1,5 +1,5 @@
 /** Property tests for frames, Paxos and engine messages, memberships and batches. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message, SlotReport } from '../paxos/messages.ts';
@@ -19,8 +19,8 @@ const envelope: Envelope = { group: 'fedcba9876543210', configuration: 2, finger
 
 const slot = fc.oneof(fc.nat({ max: 1_000 }), fc.nat({ max: Number.MAX_SAFE_INTEGER }));
 const u32 = fc.nat({ max: 2 ** 32 - 1 });
-const bytes = (maxLength: number): Arbitrary<Uint8Array> => fc.uint8Array({ maxLength });
-const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
+const bytes = (maxLength: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ maxLength });
+const kind = <K extends string>(name: K): fc.Arbitrary<K> => fc.constant(name);
 const id = fc.nat({ max: 65_534 }).map((n) => n + 1);
 const hex16 = fc
   .bigInt({ min: 0n, max: 2n ** 64n - 1n })
@@ -30,7 +30,7 @@ const addresses = fc
     maxLength: 3,
   })
   .map((pairs): Record<string, string> => Object.fromEntries(pairs));
-const member: Arbitrary<Member> = fc.record({
+const member: fc.Arbitrary<Member> = fc.record({
   id,
   store: hex16,
   role: fc.constantFrom('voter' as const, 'observer' as const),
@@ -43,7 +43,7 @@ const initialState = fc.oneof(
   fc.record({ slot: positive, digest }),
   fc.record({ slot: positive, digest, from: hex16 }),
 );
-const membership: Arbitrary<Membership> = fc
+const membership: fc.Arbitrary<Membership> = fc
   .record({
     group: hex16,
     number: u32.map((n) => Math.max(1, n)),
@@ -54,7 +54,7 @@ const membership: Arbitrary<Membership> = fc
   })
   .map(({ state, ...rest }) => (state === undefined ? rest : { ...rest, initialState: state }));
 const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
-const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
+const engineMessage: fc.Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward'), ballot, number: slot, subBatches: bytes(900) }),
   fc.record({
     kind: kind('forward-ack'),

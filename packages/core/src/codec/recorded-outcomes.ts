@@ -95,7 +95,7 @@ export class OutcomeCollector {
     this.#through = Math.max(this.#through, slot);
     const jsRuntime = reader.shortText();
     if (count > 0) this.#addRange({ after: last - count, through: last, jsRuntime });
-    for (let next = last - count + 1; next <= last; ) {
+    for (let next = last - count + 1; next <= last;) {
       const index = Math.floor(next / slotsPerPage);
       let page = this.#pages.get(index);
       if (page === undefined) this.#pages.set(index, (page = new Uint32Array(slotsPerPage)));

@@ -239,7 +239,7 @@ export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
 /** Validates concatenated sub-batches and returns their headers. Throws RSL_FRAME_INVALID. */
 export function checkSubBatches(bytes: Uint8Array): SubBatchHeader[] {
   const headers: SubBatchHeader[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const header = checkSubBatch(bytes, offset);
     headers.push(header);
     offset += header.bytes;

@@ -1,5 +1,5 @@
 /** Tests `Metrics` and `Histogram` with a manual clock. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
 import { silentLogger } from '../system/silent-logger.ts';

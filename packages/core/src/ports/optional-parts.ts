@@ -184,8 +184,7 @@ export interface SnapshotsServiceContext {
  * `SnapshotsService.onRequest` whenever it changes.
  */
 export type DivergenceRequest =
-  | ({ readonly kind: 'diverged' } & DivergenceFinding)
-  | { readonly kind: 'divergence-ended' };
+  ({ readonly kind: 'diverged' } & DivergenceFinding) | { readonly kind: 'divergence-ended' };
 
 /** Saves and loads snapshots. Calls to it are ordered relative to slot execution. */
 export interface SnapshotsService {

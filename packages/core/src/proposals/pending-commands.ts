@@ -346,7 +346,7 @@ export class PendingCommands {
     { bytes, offsets }: PackedCommands,
     firstResult = 0,
   ): void {
-    for (let s = first, i = firstResult, end = first + count; s < end; ) {
+    for (let s = first, i = firstResult, end = first + count; s < end;) {
       const to = this.#endOfSentRun(s, end);
       if (to === s) {
         this.resolve(s, bytes, offsets[i], offsets[i + 1]);

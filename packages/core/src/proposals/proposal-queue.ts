@@ -191,7 +191,7 @@ export class ProposalQueue {
     const subBatches: Uint8Array[] = [];
     const queuedBefore = this.pending.queuedCount;
     let msLeft = batchMsMax;
-    for (let bytes = 0; this.hasQueued && (bytes < bytesMax || subBatches.length === 0); ) {
+    for (let bytes = 0; this.hasQueued && (bytes < bytesMax || subBatches.length === 0);) {
       const commandsLeft = commandsMax - (queuedBefore - this.pending.queuedCount);
       if (
         commandsLeft <= 0 ||

@@ -214,7 +214,7 @@ export class ProposalRing {
     let size = 0;
     for (let s = from; s < to; s += 1) size += this.byteLengthAt(this.indexOf(s));
     const subBatch = new SubBatchWriter(header, to - from, size, scratch);
-    for (let s = from; s < to; ) {
+    for (let s = from; s < to;) {
       const call = this.callOf(s);
       for (const end = Math.min(to, call.to); s < end; s += 1) {
         const i = this.indexOf(s);

@@ -241,7 +241,7 @@ export class SessionSender<C, R> implements ProposalSink {
     const { pending } = this;
     const from = pending.firstQueued;
     let s = from;
-    for (let shortestMs = Infinity, longestMs = 0; s < from + countMax && pending.isQueued(s); ) {
+    for (let shortestMs = Infinity, longestMs = 0; s < from + countMax && pending.isQueued(s);) {
       const { deadlineMs, to } = pending.ring.callOf(s);
       const remainingMs = Math.max(1, deadlineMs - nowMs);
       shortestMs = Math.min(shortestMs, remainingMs);

@@ -121,7 +121,7 @@ export class SessionState implements SessionKey {
   /** Returns how many chunks end before `sequence`. */
   #countChunksBefore(sequence: number): number {
     let low = 0;
-    for (let high = this.chunks.length; low < high; ) {
+    for (let high = this.chunks.length; low < high;) {
       const middle = (low + high) >> 1;
       if (lastSequenceOf(this.chunks[middle] as ResultChunk) < sequence) low = middle + 1;
       else high = middle;

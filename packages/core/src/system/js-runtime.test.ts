@@ -20,17 +20,12 @@ const checkVersion = (versions: object) => () => {
   jsRuntime.checkVersion();
 };
 
-test.each(['18.20.4', '20.18.3', '21.7.3', '22.7.0', '22.11.0', '23.1.0'])(
-  'refuses Node %s',
-  (node) => {
-    expect(checkVersion({ node })).toThrow(`Node ${node} is not supported; use Node 20.19+`);
-  },
-);
+test.each(['18.20.4', '20.20.2', '24.16.0', '25.9.0'])('refuses Node %s', (node) => {
+  expect(checkVersion({ node })).toThrow(`Node ${node} is not supported; use Node 26 or later`);
+});
 
 test.each([
-  { node: '20.19.0' },
-  { node: '22.12.0' },
-  { node: '23.2.0' },
+  { node: '26.0.0' },
   { node: '27.0.0-nightly2027' },
   { node: '22.6.0', bun: '1.5.0' },
   { node: '22.6.0', deno: '2.9.6' },

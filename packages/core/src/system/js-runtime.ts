@@ -3,8 +3,6 @@ import { permissionError } from '../errors/environment.ts';
 import { RslError } from '../errors/errors.ts';
 import { workerEntryOf } from './worker-entry.ts';
 
-const minorMinByMajor: Readonly<Record<number, number>> = { 20: 19, 22: 12, 23: 2 };
-
 /**
  * What depends on whether Node, Bun or Deno runs the program, and on its flags. The functions are
  * methods of one object, so that the simulator can replace them.
@@ -12,7 +10,7 @@ const minorMinByMajor: Readonly<Record<number, number>> = { 20: 19, 22: 12, 23: 
 export const jsRuntime = {
   /**
    * Names what the results of functions such as `Math.pow` and `setHours` depend on. For example,
-   * "Node 20.20.2 (V8 11.3) on linux-x64 with time zone UTC and locale en-US".
+   * "Node 26.15.1 (V8 14.6) on linux-x64 with time zone UTC and locale en-US".
    */
   describe(): string {
     const { bun, deno, node, v8 } = process.versions;
@@ -29,21 +27,12 @@ export const jsRuntime = {
     return [`ICU ${icu}`, `time-zone data ${tz}`];
   },
 
-  /**
-   * Throws RSL_UNSUPPORTED_ENVIRONMENT for a version of Node that `engines` excludes. Node 22.7
-   * corrupts accented text, 22.8 ignores `allowPartialTrustChain`, and before 22.12 `require`
-   * cannot load an ES module, such as a package that a machine imports. Node 23.0 and 23.1 cannot
-   * open a directory to sync it.
-   */
+  /** Throws RSL_UNSUPPORTED_ENVIRONMENT for a version of Node that `engines` excludes. */
   checkVersion(): void {
     const { bun, deno, node } = process.versions;
-    if (bun !== undefined || deno !== undefined) return;
-    const [major = 0, minor = 0] = node.split('.', 2).map(Number);
-    if (major >= 24 || minor >= (minorMinByMajor[major] ?? Infinity)) return;
-    throw new RslError(
-      'RSL_UNSUPPORTED_ENVIRONMENT',
-      `Node ${node} is not supported; use Node 20.19+, 22.12+, or 24 or later`,
-    );
+    if (bun !== undefined || deno !== undefined || Number.parseInt(node, 10) >= 26) return;
+    const problem = `Node ${node} is not supported; use Node 26 or later`;
+    throw new RslError('RSL_UNSUPPORTED_ENVIRONMENT', problem);
   },
 
   /**

@@ -225,7 +225,7 @@ export class EngineWorker {
     application.skipThrough(executedThrough);
     const measuredLog = this.#instrumentation.metrics.measureReads(log);
     const through = this.#isAwaitingSnapshot ? 0 : recovered.restored.decidedThrough;
-    for (let next = executedThrough + 1; next <= through && this.#closing === undefined; ) {
+    for (let next = executedThrough + 1; next <= through && this.#closing === undefined;) {
       const stored = await measuredLog.read(next, through, this.#context.limits.replyValueBytesMax);
       if (stored.length === 0) throw missingSlotError(next);
       for (const { slot, value } of stored) {

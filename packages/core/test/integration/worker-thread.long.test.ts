@@ -142,7 +142,7 @@ test.each<[TransportFault, string]>([
 test('detects that the engine thread exited while the calling thread was blocked', async () => {
   // The `running` message and the exit event then arrive together.
   const block = (): void => {
-    for (const untilMs = performance.now() + 2_000; performance.now() < untilMs; );
+    for (const untilMs = performance.now() + 2_000; performance.now() < untilMs;);
   };
   const open = async (): Promise<number> => {
     setImmediate(block);
@@ -216,6 +216,6 @@ test('reports the error that the engine thread sent just before it exited', asyn
   const starting = start('none', { transport: missingExport });
   const rejection = expect(starting).rejects.toThrow('exports no function y');
   // Block until the engine thread has sent the error and exited.
-  for (const untilMs = performance.now() + 2_000; performance.now() < untilMs; );
+  for (const untilMs = performance.now() + 2_000; performance.now() < untilMs;);
   await rejection;
 });

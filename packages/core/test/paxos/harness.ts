@@ -148,7 +148,7 @@ export class PaxosHarness {
 
   /** Advances time in steps of 10 ms, ticking every replica and settling after each step. */
   wait(ms: number): void {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.nowMs += 10;
       for (const id of this.replicas.keys()) this.tick(id);
       this.settle();

@@ -16,7 +16,7 @@ function setUpLeader(): PaxosHarness {
 
 /** Proposes a value every 50 ms for `ms`, as long as `leader` leads. */
 function proposeFor(harness: PaxosHarness, leader: number, ms: number): void {
-  for (const endMs = harness.nowMs + ms; harness.nowMs < endMs; ) {
+  for (const endMs = harness.nowMs + ms; harness.nowMs < endMs;) {
     if (harness.replica(leader).view.role === 'phase2')
       harness.propose(leader, `at ${harness.nowMs}`);
     harness.wait(50);

@@ -44,7 +44,7 @@ type Roles = ReturnType<typeof createRoles>;
 
 /** Delivers all messages except those to or from `isolated`. Writes are durable immediately. */
 function run(replicas: ReadonlyMap<ReplicaId, Roles>, isolated?: ReplicaId): void {
-  for (let busy = true; busy; ) {
+  for (let busy = true; busy;) {
     busy = false;
     for (const [from, sender] of replicas) {
       const effects = sender.out.drain();

@@ -9,12 +9,7 @@ type VoteRecord = Extract<LogRecord, { kind: 'vote' }>;
 
 /** The response that the protocol requires for a 2a. */
 export type ExpectedResponse =
-  | 'nack'
-  | 'nothing'
-  | 'violation'
-  | 'learn-reply'
-  | '2b'
-  | 'vote and 2b';
+  'nack' | 'nothing' | 'violation' | 'learn-reply' | '2b' | 'vote and 2b';
 
 export class AcceptorModel {
   readonly records: LogRecord[] = [];

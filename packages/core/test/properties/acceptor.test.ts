@@ -1,6 +1,6 @@
 /** Compares the acceptor with a reference model under random messages, truncations and restarts. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Acceptor } from '../../src/paxos/acceptor.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';

@@ -1,5 +1,5 @@
 /** Generates random actions for a `ModelCluster` and applies them. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { stopKindByte } from '../../src/paxos/value.ts';
 import { batch } from '../paxos/fixture.ts';
@@ -36,14 +36,14 @@ export interface ActionProfile {
 const nat = (max: number) => fc.nat({ max });
 const literal = <K extends string>(kind: K) => fc.constant(kind);
 
-export function arbitraryActions(profile: ActionProfile): Arbitrary<Action[]> {
+export function arbitraryActions(profile: ActionProfile): fc.Arbitrary<Action[]> {
   const id = fc.integer({ min: 1, max: profile.voters });
   const losesVote = profile.losesVotesOf === undefined ? fc.constant(false) : fc.boolean();
   const duels = profile.duels === true;
   const isStop = profile.stops === true ? nat(20).map((n) => n === 7) : fc.constant(false);
-  const weighted = <T extends Action>(weight: number, arbitrary: Arbitrary<T>) => ({
+  const weighted = <T extends Action>(weight: number, arbitrary: fc.Arbitrary<T>) => ({
     weight,
-    arbitrary: arbitrary as Arbitrary<Action>,
+    arbitrary: arbitrary as fc.Arbitrary<Action>,
   });
   const action = fc.oneof(
     weighted(14, fc.record({ kind: literal('deliver'), messageIndex: nat(7) })),

@@ -1,5 +1,5 @@
 /** fast-check generators for every Paxos message, and for the status messages. */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { ChecksumHistory } from '../../src/codec/checksum-history.ts';
 import { DigestHistory } from '../../src/codec/digest-history.ts';
@@ -9,7 +9,7 @@ import type { Message, SlotReport } from '../../src/paxos/messages.ts';
 import type { Value } from '../../src/paxos/value.ts';
 
 /** Integers up to `max`, biased toward the boundaries of the common integer widths. */
-function integer(max: number): Arbitrary<number> {
+function integer(max: number): fc.Arbitrary<number> {
   const edges = [0, 1, 255, 256, 65_535, 65_536, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1];
   return fc.oneof(fc.constantFrom(...edges.filter((n) => n <= max)), fc.nat({ max }));
 }
@@ -22,19 +22,19 @@ const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 const transferTarget = fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined });
 const cookie = fc.option(fc.string({ unit: 'binary', minLength: 1 }), { nil: undefined });
 const priority = fc.integer({ min: -32_768, max: 32_767 });
-const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
+const kind = <K extends string>(name: K): fc.Arbitrary<K> => fc.constant(name);
 
-export const ballot: Arbitrary<Ballot> = fc.record({
+export const ballot: fc.Arbitrary<Ballot> = fc.record({
   configuration: u32,
   round: u32,
   proposer: u16,
 });
 
-const value: Arbitrary<Value> = fc
+const value: fc.Arbitrary<Value> = fc
   .tuple(fc.constantFrom(1, 2, 3), bytes(300))
   .map(([first, rest]) => sealValue(Uint8Array.of(first, ...rest)));
 
-const reportFor = (slot: number): Arbitrary<SlotReport> =>
+const reportFor = (slot: number): fc.Arbitrary<SlotReport> =>
   fc.oneof(
     fc.record({ slot: fc.constant(slot), state: kind('voted'), ballot, value }),
     fc.record({ slot: fc.constant(slot), state: kind('decided'), value }),
@@ -45,7 +45,7 @@ const reportFor = (slot: number): Arbitrary<SlotReport> =>
 const undefinedSlot = fc.constant(undefined);
 
 /** Draws ascending slots: `fromSlot`, then the reported slots, then optionally `nextSlot`. */
-const phase1b: Arbitrary<Message> = fc
+const phase1b: fc.Arbitrary<Message> = fc
   .uniqueArray(u64, { minLength: 1, maxLength: 8 })
   .map((slots) => slots.toSorted((a, b) => a - b))
   .chain(([fromSlot = 0, ...slots]) => {
@@ -55,7 +55,7 @@ const phase1b: Arbitrary<Message> = fc
     return fc.record({ kind: kind('1b'), fromSlot: fc.constant(fromSlot), ...rest });
   });
 
-export const message: Arbitrary<Message> = fc.oneof(
+export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({
     kind: kind('1a'),
     ballot,
@@ -137,7 +137,7 @@ const versions = {
 };
 const settings = fc.oneof(fc.record(versions), fc.record({ ...versions, release }));
 
-const checksumHistory: Arbitrary<ChecksumHistory> = fc
+const checksumHistory: fc.Arbitrary<ChecksumHistory> = fc
   .record({
     from: integer(2 ** 52),
     sums: fc.option(fc.record({ values: u32, outcomes: u32 }), { nil: undefined }),
@@ -150,7 +150,7 @@ const checksumHistory: Arbitrary<ChecksumHistory> = fc
     return history;
   });
 
-const evidence: Arbitrary<Evidence> = fc.record({
+const evidence: fc.Arbitrary<Evidence> = fc.record({
   configuration: u32,
   obstacle: fc.constantFrom(undefined, 'waiting', 'non-voter', 'log-full', 'disk-stalled'),
   writeMs: u32,
@@ -172,7 +172,7 @@ const digestHistory = fc
   .record({ from: u64, hashingSlot: u64, digests: fc.array(stateDigest, { maxLength: 4 }) })
   .map((fields) => Object.assign(new DigestHistory(), fields));
 
-export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
+export const statusMessage: fc.Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   fc.record({
     kind: kind('status-request'),
     id: requestId,

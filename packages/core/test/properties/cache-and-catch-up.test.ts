@@ -1,6 +1,6 @@
 /** Properties of the value cache, decided-through writer, catch-up scheduler and member lookup. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CatchUpScheduler } from '../../src/paxos/learning/catch-up-scheduler.ts';
 import { DecidedThroughWriter } from '../../src/paxos/learning/decided-through-writer.ts';

@@ -1,5 +1,5 @@
 /** Compares `ChecksumHistory.compare` with a model that lists the retained slots one by one. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../src/codec/bytes.ts';
 import { ChecksumHistory, type Comparison } from '../../src/codec/checksum-history.ts';

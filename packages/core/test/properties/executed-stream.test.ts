@@ -1,5 +1,5 @@
 /** Compares streams of executed slots with a model of the executed history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { ExecutedSlot } from '../../src/api/api.ts';

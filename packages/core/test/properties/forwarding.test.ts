@@ -1,6 +1,6 @@
 /** Checks command forwarding from a follower to the leader over an unreliable network. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSubBatch } from '../../src/codec/sub-batch.ts';
 import type { ForwardMessage, ForwardAck } from '../../src/codec/engine-codec.ts';

@@ -1,5 +1,5 @@
 /** Checks that `GroupCommit` sends messages in order, and only once their records are durable. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RslError } from '../../src/errors/errors.ts';
 import { GroupCommit } from '../../src/engine/group-commit.ts';

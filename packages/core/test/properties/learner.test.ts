@@ -1,6 +1,6 @@
 /** Compares the learner with a model of when a slot is proven to be decided. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../../src/paxos/ballot.ts';
 import { Executor } from '../../src/paxos/executor.ts';

@@ -1,5 +1,5 @@
 /** Checks lease safety under clock drift, message delays, restarts and short suspensions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LeaseGrantor } from '../../src/paxos/reads/lease-grantor.ts';
 import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';

@@ -1,6 +1,6 @@
 /** Compares the values that phase 1 adopts with a direct implementation of the adoption rule. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Ballot, compareBallots } from '../../src/paxos/ballot.ts';
 import type { Phase1b, SlotReport } from '../../src/paxos/messages.ts';

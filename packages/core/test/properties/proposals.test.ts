@@ -1,6 +1,6 @@
 /** Compares `ProposalQueue` with a plain list of commands. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api/api.ts';
 import { checkSubBatch } from '../../src/codec/sub-batch.ts';

@@ -1,5 +1,5 @@
 /** Properties of quorums and of how the proposer counts 2b messages. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Acceptor } from '../../src/paxos/acceptor.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';

@@ -1,5 +1,5 @@
 /** Checks that reads are linearizable, on the leader's side and on the requesting replica. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';

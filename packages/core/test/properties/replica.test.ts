@@ -1,5 +1,5 @@
 /** Checks safety and eventual progress of a cluster under random interleavings and faults. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Action, arbitraryActions, ActionRunner, type ActionProfile } from './actions.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
@@ -44,7 +44,7 @@ function runWithoutFaults(
   isDone: () => boolean,
 ): void {
   for (const id of cluster.nodes.keys()) cluster.start(id);
-  for (const endMs = cluster.nowMs + ms; cluster.nowMs < endMs && !isDone(); ) {
+  for (const endMs = cluster.nowMs + ms; cluster.nowMs < endMs && !isDone();) {
     cluster.nowMs += 10;
     for (const id of cluster.nodes.keys()) {
       cluster.step(id, { kind: 'tick' });

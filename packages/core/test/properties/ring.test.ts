@@ -1,5 +1,5 @@
 /** Compares the shared-memory ring with an array. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';

@@ -1,6 +1,6 @@
 /** Properties of election timeouts and of the leader's retransmission timer. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SeededRandom } from '@rsl/testing';
 import { Election } from '../../src/paxos/election/election.ts';

@@ -65,7 +65,7 @@ export const describeSync = (sync: 'thread' | 'none'): string =>
 
 /** Writes all of `bytes`, continuing after a short write. */
 function writeFully(fd: number, bytes: Uint8Array, position: number): void {
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const written = fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
     if (written === 0) throw Object.assign(new Error('write returned 0 bytes'), { code: 'EIO' });
     offset += written;

@@ -82,7 +82,7 @@ class SegmentWalker {
   async run(): Promise<WalkResult> {
     const reader = await SegmentReader.open(this.#segment);
     try {
-      for (let lastRereadOffset = 0; ; ) {
+      for (let lastRereadOffset = 0; ;) {
         const scan = await this.#scan(reader);
         const problem = await this.#findProblem(reader, scan);
         if (problem === undefined) return { end: scan.end, torn: await this.#isTorn(reader, scan) };

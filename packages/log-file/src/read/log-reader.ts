@@ -180,7 +180,7 @@ export async function readRange(file: string, from: number, to: number): Promise
     throw new CorruptionError(file, from, 'the file was deleted while in use');
   });
   try {
-    for (let filledBytes = 0; filledBytes < bytes.length; ) {
+    for (let filledBytes = 0; filledBytes < bytes.length;) {
       const { bytesRead } = await handle.read(
         bytes,
         filledBytes,

@@ -295,7 +295,7 @@ function rewriteTail(
 function readInto(file: string, bytes: Uint8Array, position: number): void {
   const fd = fs.openSync(file, 'r');
   try {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const bytesRead = fs.readSync(fd, bytes, done, bytes.length - done, position + done);
       if (bytesRead === 0)
         throw new CorruptionError(file, position + done, 'unexpected end of file');

@@ -96,7 +96,7 @@ export function isEmptySegment(file: string): boolean {
   const fd = fs.openSync(file, 'r');
   try {
     const chunk = Buffer.alloc(1024 * 1024);
-    for (let offset = blockBytes; ; ) {
+    for (let offset = blockBytes; ;) {
       const length = fs.readSync(fd, chunk, 0, chunk.length, offset);
       if (length === 0) return true;
       if (chunk.subarray(0, length).some((byte) => byte !== 0)) return false;

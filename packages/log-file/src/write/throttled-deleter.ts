@@ -67,7 +67,7 @@ export class ThrottledDeleter {
 
   /** Frees `bytes` of the pending files without throttling, oldest file first. */
   freeNow(bytes: number): void {
-    for (let remaining = bytes; remaining > 0; ) {
+    for (let remaining = bytes; remaining > 0;) {
       const [oldest] = this.#pending;
       if (oldest === undefined) return;
       if (oldest.bytes > remaining && tryTruncateTo(oldest, oldest.bytes - remaining)) return;

@@ -135,7 +135,7 @@ export class WriteBuffer {
 
   /** Parses the write groups in the buffer, as recovery would. Call `seal` first. */
   *writeGroups(): Generator<{ readonly at: number; readonly header: WriteGroupHeader }> {
-    for (let at = 0; at < this.usedBytes; ) {
+    for (let at = 0; at < this.usedBytes;) {
       const { checksumSeed } = this.segment;
       const header = readWriteGroupHeader(
         this.memory,

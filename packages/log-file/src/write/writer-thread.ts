@@ -7,7 +7,7 @@ const data = workerData as WriterThreadData;
 const control = new Int32Array(data.control);
 const loop = new WriterLoop(data);
 
-for (let hasTimedOut = false; ; ) {
+for (let hasTimedOut = false; ;) {
   const wakeCount = Atomics.load(control, controlIndex.wake);
   const waitMs = loop.step(hasTimedOut);
   if (waitMs === undefined) break;

@@ -146,7 +146,7 @@ export class ThreadWriter implements Writer {
         response === successfulWriteResponse ? { kind: 'write', failure: undefined } : response,
       ),
     );
-    this.#worker.on('error', (error) => this.#onExit(error));
+    this.#worker.on('error', (error: Error) => this.#onExit(error));
     this.#worker.on('exit', () => this.#onExit(new Error('the writer thread exited')));
     this.#worker.unref();
     port1.unref();
@@ -220,7 +220,7 @@ export class ThreadWriter implements Writer {
     const done = response.kind === 'write' ? this.#onWritten : this.#taskCallbacks.shift();
     if (response.kind === 'write') this.#onWritten = undefined;
     if (this.#onWritten === undefined && this.#taskCallbacks.length === 0) this.#port.unref();
-    done?.(error);
+    done?.(error as NodeJS.ErrnoException | undefined);
   }
 
   #onExit(error: Error): void {

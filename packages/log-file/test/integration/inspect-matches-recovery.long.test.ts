@@ -1,6 +1,6 @@
 /** Checks that inspection agrees with recovery after random crashes and random corruption. */
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
 import { type Action, historyArbitrary, HistoryRunner } from '../properties/history.ts';

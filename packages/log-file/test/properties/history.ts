@@ -1,7 +1,7 @@
 /** Generates random histories of log operations, and runs them against a log and a model. */
 import { crc32 } from 'node:zlib';
 import type { LogRecord, LogStore, Value } from '@rsl/core/protocol';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { FileSystem } from '../../src/format/file-system.ts';
 import { createContext, openAndRecover, seededRandom, smallOptions } from '../fixture.ts';
@@ -29,7 +29,7 @@ export type Action =
   | { readonly kind: 'truncate'; readonly by: number }
   | { readonly kind: 'read'; readonly ahead: number; readonly slots: number };
 
-type Weighted = { readonly weight: number; readonly arbitrary: Arbitrary<RecordSpec> };
+type Weighted = { readonly weight: number; readonly arbitrary: fc.Arbitrary<RecordSpec> };
 
 const literal = <K extends string>(kind: K) => fc.constant(kind);
 const ahead = fc.integer({ min: -1, max: 8 });
@@ -49,7 +49,7 @@ const record = fc.oneof<Weighted[]>(
 );
 const records = fc.array(record, { maxLength: 4 });
 
-export const historyArbitrary = (actionsMax: number): Arbitrary<Action[]> =>
+export const historyArbitrary = (actionsMax: number): fc.Arbitrary<Action[]> =>
   fc.array(
     fc.oneof(
       { weight: 10, arbitrary: fc.record({ kind: literal('append'), records }) },

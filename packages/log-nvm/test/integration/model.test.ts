@@ -1,7 +1,7 @@
 /** Compares an NVM log with an in-memory model. */
 import { crc32 } from 'node:zlib';
 import { compareBallots, type LogRecord, type LogStore, noOp } from '@rsl/core/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { append, MiB, openLog, recoverRecords, createTempFilePath, vote } from '../fixture.ts';
 

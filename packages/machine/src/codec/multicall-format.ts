@@ -63,7 +63,7 @@ export function forEachCall(
     if (bytes[first] !== multicallHeaderByte)
       return visit(kindAt(bytes, bytes[first] === 0xc0 ? first + 1 : first), 1);
     const entryKinds: number[] = [];
-    for (let position = skipTokens(bytes, first, end, 2); position < end; ) {
+    for (let position = skipTokens(bytes, first, end, 2); position < end;) {
       if (bytes[position] === runMarkerByte) {
         const kind = entryKinds[unsignedAt(bytes, position + 1, end) ?? 0] ?? 0;
         const countAt = endOfScalar(bytes, position + 1);

@@ -4,13 +4,7 @@ import { RslError } from '@rsl/core';
 
 /** A hook's return type. The value is ignored, but unlike `void`, this type rejects async hooks. */
 export type NotPromise =
-  | void
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | (object & { readonly then?: never });
+  void | null | boolean | number | bigint | string | (object & { readonly then?: never });
 
 /**
  * Returns true if `value` is a promise or has a `then` method. A native promise is discarded: if it

@@ -250,7 +250,7 @@ export class Leadership {
   #reportAhead(queue: JobQueue, nowMs: number): void {
     const { deferUpdate, reporter } = this.#parts;
     const jobs: Job[] = [];
-    for (let job; (job = queue.takeAhead(nowMs)) !== undefined; ) {
+    for (let job; (job = queue.takeAhead(nowMs)) !== undefined;) {
       reporter.add([updateKinds.started, job.effect.id, job.attempt]);
       jobs.push(job);
     }

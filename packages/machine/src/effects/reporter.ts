@@ -105,7 +105,7 @@ export class Reporter {
 
   async #proposeAll(): Promise<void> {
     const replica = this.#replica;
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       if (this.#mayLinger) await this.#linger();
       const report = firstReportOf(this.#updates, replica);
       try {

@@ -12,10 +12,7 @@ type HookContext = MachineContext<Record<string, unknown>, Record<string, unknow
 
 type Member<T> = T extends unknown ? keyof T : never;
 type Contexts =
-  | CommandContext
-  | MigrationContext
-  | HookContext['timers']
-  | MigrationContext['pendingWork'];
+  CommandContext | MigrationContext | HookContext['timers'] | MigrationContext['pendingWork'];
 
 /**
  * The type keeps this list complete. An earlier version refuses each stored copy in whose code the

@@ -201,7 +201,7 @@ async function select(scope: Scope, selection: unknown): Promise<WorkItem[]> {
 
 async function update({ replica }: Scope, kind: number, items: WorkItem[]): Promise<number> {
   let count = 0;
-  for (let start = 0; start < items.length; ) {
+  for (let start = 0; start < items.length;) {
     const next = items.slice(start, start + updatesPerReportMax);
     const updates = next.map(({ id }): Update => [kind, id, 0]);
     const report = firstReportOf(updates, replica);

@@ -61,7 +61,7 @@ export class CellHolders {
     this.#root = root;
     const stack: Place[] = [{ cell: root, key: undefined }];
     let count = 0;
-    for (let next; (next = stack.pop()) !== undefined; ) {
+    for (let next; (next = stack.pop()) !== undefined;) {
       const parent = next;
       count += forEachChild(parent.cell, (cell, key) => {
         const isKnown = cell.isShared && links.has(cell);
@@ -86,7 +86,7 @@ export class CellHolders {
 
   /** Learns the route to a cell that has no links, and so had only one holder before the call. */
   addRoute(start: View): void {
-    for (let view = start; !this.#links.has(view.cell); ) {
+    for (let view = start; !this.#links.has(view.cell);) {
       const { cell, key, parent } = view;
       // A new object has no route. Each of its places is added when it is known.
       const isNew = view instanceof Draft && (cell.tag >= tags.array || parent instanceof Draft);

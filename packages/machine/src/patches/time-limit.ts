@@ -125,7 +125,7 @@ export class TimeLimit {
     const outcomes: (() => T)[] = [];
     const runSome = (): void => {
       const endMs = performance.now() + sharedMs;
-      for (let call; (call = callAt(outcomes.length)) !== undefined; ) {
+      for (let call; (call = callAt(outcomes.length)) !== undefined;) {
         try {
           const result = call();
           outcomes.push(() => result);

@@ -98,7 +98,7 @@ export class Drafts {
   restoreOriginals(): void {
     if (running.drafts === this) running.drafts = undefined;
     // Go backwards, because binary values may share memory.
-    for (let draft; (draft = this.all.pop()) !== undefined; ) draft.restoreOriginal();
+    for (let draft; (draft = this.all.pop()) !== undefined;) draft.restoreOriginal();
   }
 }
 

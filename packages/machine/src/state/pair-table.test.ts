@@ -1,5 +1,5 @@
 /** Compares a `PairTable` with a list of pairs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PairTable } from './pair-table.ts';
 

@@ -258,7 +258,7 @@ class TrackedReadSet implements ReadSet {
     const old = this.#ids;
     this.#all.markStale(); // Earlier writes must not make the new set stale.
     if (ids.length > 0) this.#reader ||= this.#all.addReader(this);
-    for (let i = 0, j = 0; i < old.length || j < ids.length; ) {
+    for (let i = 0, j = 0; i < old.length || j < ids.length;) {
       const oldId = i < old.length ? (old[i] as ReadId) : Infinity;
       const id = j < ids.length ? (ids[j] as ReadId) : Infinity;
       if (oldId < id) index.remove(oldId, this.#reader);

@@ -142,14 +142,14 @@ export class Tracker implements Transactions, ViewOwner {
     if (this.#drafts !== undefined) this.#copyAllIn(this.#drafts.all);
     this.#mode = 'idle';
     const { commitSteps, undoSteps } = this;
-    for (let step; (step = commitSteps.pop()) !== undefined; ) step();
+    for (let step; (step = commitSteps.pop()) !== undefined;) step();
     while (undoSteps.length > 0) undoSteps.pop();
     return this.#checksum ^ this.#leavesChecksum;
   }
 
   rollBack(): void {
     this.#mode = 'idle';
-    for (let step; (step = this.undoSteps.pop()) !== undefined; ) step();
+    for (let step; (step = this.undoSteps.pop()) !== undefined;) step();
     this.commitSteps.length = 0;
   }
 

@@ -29,7 +29,7 @@ export function copyItem(item: unknown, itemsMax = Infinity): unknown {
     return copy;
   };
   const result = copyOf(item);
-  for (let count = 0; unfilled.length > 0; ) {
+  for (let count = 0; unfilled.length > 0;) {
     const copy = unfilled.pop() as object;
     const cell = unfilled.pop() as Cell;
     if (itemsMax !== Infinity && (count += sizeOf(cell)) > itemsMax) return tooLarge;

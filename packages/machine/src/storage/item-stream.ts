@@ -68,7 +68,7 @@ class ItemReader {
   *readChunk(): Steps<Uint8Array> {
     const parts: Uint8Array[] = [];
     const itemsMax = this.#first === undefined ? chunkItemsMax : 1;
-    for (let bytes = 0; bytes < chunkBytes && parts.length < itemsMax && !this.isDone; ) {
+    for (let bytes = 0; bytes < chunkBytes && parts.length < itemsMax && !this.isDone;) {
       const next = this.#first ?? this.#iterator.next();
       this.#first = undefined;
       const { done, value } = (this.#isAsync ? yield Promise.resolve(next) : next) as ItemResult;

@@ -1,5 +1,5 @@
 /** Batches of rows agree with the codec of single items. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeItem } from '../values/state-codec.ts';
 import { unpackTokens } from '../values/tokens.ts';

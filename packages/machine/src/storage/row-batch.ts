@@ -48,7 +48,7 @@ export function* decodeInBatches(items: Iterable<unknown[]>): Generator<unknown,
 function tryReadRow(tokens: readonly unknown[]): unknown[] | undefined {
   if (tokens[1] !== null || tokens[2] !== tags.array) return undefined;
   const row: unknown[] = [];
-  for (let i = 4; i < tokens.length; ) {
+  for (let i = 4; i < tokens.length;) {
     const token = tokens[i];
     if (typeof token === 'bigint' || (typeof token === 'number' && !Number.isNaN(token))) {
       row.push(token);

@@ -191,7 +191,7 @@ export class StateStorage {
     const isPlain = tracker !== undefined;
     const work = new PendingWork();
     const loader = new StateLoader(isPlain ? cellBuilder : undefined, recordLoaderOf(work));
-    for (let bytes = 0; loader.loaded === undefined; ) {
+    for (let bytes = 0; loader.loaded === undefined;) {
       const { done, value } = await chunks.next();
       if (done === true) throw foreignSnapshotError();
       bytes += value.length;
@@ -303,7 +303,7 @@ export async function* readItems(
   { onProgress, take }: { readonly take: TakeItems; readonly onProgress?: () => void },
 ): AsyncGenerator<unknown, void, void> {
   yield* saved ?? take(loader);
-  for (let bytes = 0; saved === undefined && !loader.hasAllItems; ) {
+  for (let bytes = 0; saved === undefined && !loader.hasAllItems;) {
     const { done, value } = await chunks.next();
     if (done === true) throw foreignSnapshotError();
     loader.add(value);

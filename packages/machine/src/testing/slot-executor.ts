@@ -121,7 +121,7 @@ export class SlotExecutor {
 
   /** Runs a slot at each time up to `untilMs` at which a timer is due. */
   advanceTo(untilMs: number): void {
-    for (let count = 0, wakeAtMs; (wakeAtMs = this.machine.wakeAtMs() ?? Infinity) <= untilMs; ) {
+    for (let count = 0, wakeAtMs; (wakeAtMs = this.machine.wakeAtMs() ?? Infinity) <= untilMs;) {
       if (count++ === timerSlotsMax) throw tooManyTimersError(untilMs - this.timeMs);
       this.timeMs = Math.max(this.timeMs, wakeAtMs);
       this.#guard({});

@@ -165,7 +165,7 @@ function readBinary(binary: object, contents: Contents): string | undefined {
   const buffer = (view?.buffer ?? binary) as ArrayBuffer & Record<string, unknown>;
   if (buffer['resizable'] === true || buffer['growable'] === true)
     return ' has a resizable buffer; use a copy';
-  if (buffer.byteLength === 0 && isDetached(buffer)) return ' has a detached buffer';
+  if (buffer.byteLength === 0 && buffer.detached) return ' has a detached buffer';
   const hasNoExtraProperties = types.isTypedArray(binary)
     ? isBareTypedArray(binary)
     : Reflect.ownKeys(binary).length === 0;
@@ -186,20 +186,6 @@ function isBareTypedArray(array: NodeJS.TypedArray): boolean {
   if (length > listedElementsMax || Object.getOwnPropertySymbols(array).length > 0)
     return isDeepStrictEqual(array, array.subarray());
   return Object.values(array).length === length;
-}
-
-/**
- * True if `buffer` is detached, in which case creating a view of it throws. Node 20 lacks
- * `ArrayBuffer.prototype.detached`.
- */
-function isDetached(buffer: ArrayBuffer): boolean {
-  try {
-    void new Uint8Array(buffer);
-    return false;
-  } catch (error) {
-    throwIfLimit(error);
-    return true;
-  }
 }
 
 function extraPropertyProblem(object: object, type: string): string {

@@ -81,7 +81,7 @@ export function* saveState(
   try {
     writer.names = new SeededMap();
     writer.write(state);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
       if (!isDone && writer.weight < partWeight) {
         if (source.mayPause) yield noBytes;

@@ -1,5 +1,5 @@
 /** Tests the decoding of tokens, and the estimate of their size, against msgpackr. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { unpack } from 'msgpackr/unpack';
 import { expect, test } from 'vitest';
 import { bytesMaxOfToken, endOfScalar, isSingleToken, packTokens, unpackTokens } from './tokens.ts';

@@ -33,8 +33,7 @@ export const tags = {
 } as const;
 
 const byteOrderMark = 0xfeff;
-// Node 20 has `isWellFormed`, but the ES2023 types do not.
-const { isWellFormed } = String.prototype as unknown as { isWellFormed: () => boolean };
+const { isWellFormed } = String.prototype;
 
 /**
  * True if a token preserves the string exactly. UTF-8 cannot encode lone surrogates, and

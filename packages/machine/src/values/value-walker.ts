@@ -60,7 +60,7 @@ export class ValueWalker {
     const names: unknown[] = [];
     if (open.length === 0) this.#firstNumber = this.#objectCount;
     this.#hasValue = true;
-    for (let at = position; at < tokens.length; ) {
+    for (let at = position; at < tokens.length;) {
       const parent = open.at(-1);
       const isName = parent?.hasNames === true && parent.remaining % 2 === 0;
       if (parent !== undefined) parent.remaining -= 1;

@@ -111,7 +111,7 @@ export class ValueWriter {
     const { tokens } = this;
     const tokensMax = this.#isArgument ? argumentTokensMax : Infinity;
     const hasNames = hasPropertyNames(tag);
-    for (let isSingle = true; isSingle && frame.next < items.length && this.weight < weightMax; ) {
+    for (let isSingle = true; isSingle && frame.next < items.length && this.weight < weightMax;) {
       let item = items[frame.next];
       frame.next += 1;
       // The items of an object alternate between names and values.

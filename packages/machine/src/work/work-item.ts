@@ -195,7 +195,7 @@ function encodeBlock(block: Block): unknown[] {
 /** An early block has two times after its slot, which matter only for an overrun, and no guilt. */
 function decodeBlocks(tokens: readonly unknown[]): Block[] {
   const blocks: Block[] = [];
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const isEarly = typeof tokens[at + 3] === 'number';
     const [kindIndex, name, slot, ...rest] = tokens.slice(at, (at += isEarly ? 7 : 6));
     const [timeMs, untilMs] = isEarly ? rest.splice(0, 2) : [];

@@ -1,6 +1,6 @@
 /** The fast paths for plain data must not differ from the general writer and reader. */
 import { decode, describeValue, encode } from '@rsl/fixtures/machine/values.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { notPlain, PlainReader, plainTokensOf } from '../../src/values/plain-data.ts';
 import { packTokens, tags, unpackTokens } from '../../src/values/tokens.ts';

@@ -1,6 +1,5 @@
 /** The public interface of a host, which runs the nodes of many groups in one process. */
-import type { EventEmitter } from 'node:events';
-import type { CloseOptions, ReplicaId, RslError } from '@rsl/core';
+import type { CloseOptions, ReplicaId, RslError, TypedEmitter } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions } from '@rsl/snapshot';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
@@ -79,7 +78,7 @@ export interface HostEvents {
  * Runs the nodes of many groups on one port and one log. Calls for the same group run one at a
  * time, in the order in which they were made. After `close`, calls reject with RSL_CLOSED.
  */
-export interface RslHost extends EventEmitter<HostEvents>, TlsControl {
+export interface RslHost extends TypedEmitter<HostEvents>, TlsControl {
   readonly id: ReplicaId;
   /** The address on which the host listens for peers. */
   readonly address: string;

@@ -6,12 +6,7 @@
 
 /** The state of a replica; see `ReplicaStatus.state`. */
 export type ReplicaState =
-  | 'waiting'
-  | 'non-voter'
-  | 'follower'
-  | 'candidate'
-  | 'leader'
-  | 'stopped';
+  'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
 
 /** What `rsl status --json` prints, and the body of `GET /status`. */
 export interface GroupOverview {

@@ -98,7 +98,7 @@ test('a byte-level machine is closed only after its save has been released', asy
     execute() {},
     async *save() {
       try {
-        for (onSaving(); ; )
+        for (onSaving(); ;)
           yield await new Promise<Uint8Array>((resolve) => setImmediate(resolve, Uint8Array.of(0)));
       } finally {
         await new Promise((resolve) => setImmediate(resolve));

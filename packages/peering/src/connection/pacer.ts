@@ -186,7 +186,7 @@ export class Pacer {
     const held = this.#held;
     if (held !== undefined && bytesMax > 0) {
       const chunks: Pick<Chunk, 'bytes'>[] = [];
-      for (let roomBytes = bytesMax; roomBytes > 0 && held.parts.length > 0; ) {
+      for (let roomBytes = bytesMax; roomBytes > 0 && held.parts.length > 0;) {
         const part = held.parts.shift() as Uint8Array;
         if (part.length > roomBytes) held.parts.unshift(part.subarray(roomBytes));
         const bytes = part.length > roomBytes ? part.subarray(0, roomBytes) : part;

@@ -1,6 +1,6 @@
 /** Tests the envelope format, the frame splitter and the chunk queue. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Counters } from '../../src/connection/counters.ts';
 import {
@@ -130,8 +130,9 @@ test('round-trips frames regardless of how they are split into parts and chunks'
   const frame = fc
     .array(part, { minLength: 1, maxLength: 4 })
     .filter((parts) => parts.some(({ length }) => length > 0));
-  const sizes = fc.infiniteStream(
+  const sizes = fc.iterator(
     fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 100_000 })),
+    { minLength: Infinity },
   );
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 20 }), sizes, (sent, chunkSizes) => {

@@ -134,7 +134,7 @@ class ModuleData {
     const reached = new Map<object, string>();
     for (const scope of this.scopes.splice(0)) this.#addScope(scope, reached);
     // A weak map cannot be listed, so each object is looked up in the weak maps found so far.
-    for (let count = -1; count < this.#weakMaps.size; ) {
+    for (let count = -1; count < this.#weakMaps.size;) {
       count = this.#weakMaps.size;
       this.#addReachable(reached);
     }

@@ -178,7 +178,7 @@ export class GrayFailures {
     // commands. Wait again only if some of those were decided, which also shows a working quorum.
     const newCommandId = environment.nextCommandId();
     const countOlder = (): number => checkers.outcomes.countExecutedBefore(newCommandId);
-    for (let before = -1; !isAcknowledged && before < countOlder(); ) {
+    for (let before = -1; !isAcknowledged && before < countOlder();) {
       before = countOlder();
       await timeline.runUntil('a command', isWritable, 20_000 + 40 * this.#voteMs);
     }

@@ -40,7 +40,7 @@ export class RegularFile extends Inode {
   read(into: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(into.length, this.size - position));
     into.fill(0, 0, length);
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const offset = (position + done) % pageBytes;
       const bytes = Math.min(length - done, pageBytes - offset);
       const page = this.#pages.get((position + done - offset) / pageBytes);
@@ -59,7 +59,7 @@ export class RegularFile extends Inode {
   write(bytes: Uint8Array, position: number): void {
     const isHole = position >= this.size && isZero(bytes);
     this.size = Math.max(this.size, position + bytes.length);
-    for (let done = 0; done < bytes.length && !isHole; ) {
+    for (let done = 0; done < bytes.length && !isHole;) {
       const offset = (position + done) % pageBytes;
       const part = bytes.subarray(done, done + pageBytes - offset);
       const index = (position + done - offset) / pageBytes;

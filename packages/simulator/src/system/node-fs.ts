@@ -160,7 +160,7 @@ export const fileCalls = {
     const { files } = process;
     const bytes = typeof data === 'string' ? Buffer.from(data) : data;
     withDescriptor(process, target, options?.flag ?? 'w', (fd) => {
-      for (let done = 0; done < bytes.length; ) done += files.write(fd, bytes.subarray(done));
+      for (let done = 0; done < bytes.length;) done += files.write(fd, bytes.subarray(done));
       if (options?.flush === true) files.sync(fd);
     });
   },

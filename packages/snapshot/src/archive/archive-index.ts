@@ -168,7 +168,7 @@ export class ArchiveIndex {
 
   /** Divides the slots `from` … `through` among few files. */
   *segments(from: Slot, through: Slot): Generator<Segment> {
-    for (let firstSlot = from; firstSlot <= through; ) {
+    for (let firstSlot = from; firstSlot <= through;) {
       const [file] = this.filesWith(firstSlot);
       const lastSlot = Math.min(through, file?.lastSlot ?? this.#holeEnd(firstSlot));
       yield { firstSlot, lastSlot, file };

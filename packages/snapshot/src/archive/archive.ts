@@ -130,7 +130,7 @@ export class Archive implements DecidedLog {
       const problem = `${this.location} has slots only through ${this.#decidedThrough}`;
       throw new InvalidOptionError('through', problem);
     }
-    for (let next = from; next <= to; ) {
+    for (let next = from; next <= to;) {
       const { body, header } = await this.#readFileWith(next);
       for (const archived of decodeBody(body, header.firstSlot, next)) {
         const pending = visit(archived.slot, archived.value, archived);

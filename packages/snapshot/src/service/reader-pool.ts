@@ -31,7 +31,7 @@ export class ReaderPool {
     if (firstPart.length === length) return firstPart;
     const bytes = new Uint8Array(length);
     bytes.set(firstPart);
-    for (let filled = firstPart.length; filled < length; ) {
+    for (let filled = firstPart.length; filled < length;) {
       const part = await reader.read(offset + filled, length - filled);
       bytes.set(part, filled);
       filled += part.length;

@@ -1,5 +1,5 @@
 /** Tests for when a snapshot is due, and for staggering saves across members. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type SavePolicyOptions, SavePolicy } from './save-policy.ts';
 

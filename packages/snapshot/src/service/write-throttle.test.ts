@@ -1,5 +1,5 @@
 /** Tests for the rate limit on snapshot writes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { WriteThrottle } from './write-throttle.ts';
 

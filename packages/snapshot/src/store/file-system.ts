@@ -94,7 +94,7 @@ class NodeFile implements OpenFile {
     let offset = position;
     for (const part of parts) {
       // A short write is not an error. If a full disk caused it, the next write reports that.
-      for (let bytesDone = 0; bytesDone < part.length; ) {
+      for (let bytesDone = 0; bytesDone < part.length;) {
         const remaining = part.length - bytesDone;
         const { bytesWritten } = await this.#handle.write(part, bytesDone, remaining, offset);
         if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), ioErrorCode);

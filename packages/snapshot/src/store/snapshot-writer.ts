@@ -105,7 +105,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Writes in the background, so a disk error may be thrown only by a later call. */
   async write(bytes: Uint8Array): Promise<void> {
     const { chunkBytes } = this.#offsets;
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const end = Math.min(bytes.length, offset + chunkBytes - this.#tailBytes);
       const batchOffset = this.#batchBytes + chunkPrefixBytes + this.#tailBytes;
       this.#growBatch(batchOffset + end - offset);

@@ -35,7 +35,7 @@ export class ThrottledDeleter {
     try {
       // Do not truncate a file that still has a hard link, because the link may be a backup.
       if ((await file.linkCount()) > 0) return;
-      for (let length = await file.length(); length > this.#stepBytes && this.#latest === file; ) {
+      for (let length = await file.length(); length > this.#stepBytes && this.#latest === file;) {
         length -= this.#stepBytes;
         await file.truncate(length);
         await realTimers.sleep(stepMs);

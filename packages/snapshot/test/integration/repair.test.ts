@@ -54,7 +54,7 @@ const refusesCalls = (id: number) =>
     .alarms.some(({ kind, member }) => kind === 'diverged' && member === id);
 
 async function pass(ms: number): Promise<void> {
-  for (const endMs = clock.nowMs() + ms; clock.nowMs() < endMs; ) {
+  for (const endMs = clock.nowMs() + ms; clock.nowMs() < endMs;) {
     const stepEndMs = clock.nowMs() + 1_000;
     await until('a second passes', () => clock.nowMs() >= stepEndMs);
   }

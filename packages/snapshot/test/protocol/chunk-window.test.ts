@@ -1,5 +1,5 @@
 /** Tests the sliding window that orders, limits and retries chunk requests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkWindow } from '../../src/protocol/chunk-window.ts';
 import { propertyRuns } from './property-runs.ts';

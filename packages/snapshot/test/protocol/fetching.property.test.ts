@@ -1,6 +1,6 @@
 /** Property test of fetching a snapshot under partitions, crashes, packet loss and a full disk. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
@@ -135,7 +135,7 @@ class InvariantChecker {
 function applyAction(cluster: TestCluster, checker: InvariantChecker, action: Action): void {
   switch (action.kind) {
     case 'run':
-      for (const end = cluster.nowMs + action.ms; cluster.nowMs < end; ) checker.tick();
+      for (const end = cluster.nowMs + action.ms; cluster.nowMs < end;) checker.tick();
       return;
     case 'partition':
       return cluster.partition(action.a, action.b);

@@ -1,7 +1,7 @@
 /** Tests that the snapshot codec round-trips messages and rejects invalid frames. */
 import type { Membership } from '@rsl/core';
 import { FrameWriter, readFrame, type SnapshotMeta } from '@rsl/core/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   offeredSnapshotsMax,

@@ -175,7 +175,7 @@ export class TestCluster {
   // ---- time
 
   run(ms: number): void {
-    for (const end = this.nowMs + ms; this.nowMs < end; ) this.tick();
+    for (const end = this.nowMs + ms; this.nowMs < end;) this.tick();
   }
 
   /** Returns false on timeout. */

@@ -1,5 +1,5 @@
 /** Tests the choice of the log truncation point, and the `LogSizeIndex` that it relies on. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   resolveProtocolOptions,

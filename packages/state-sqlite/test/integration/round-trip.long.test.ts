@@ -1,6 +1,6 @@
 /** A store that has restarted or loaded a snapshot behaves like one that executed every command. */
 import Database from 'better-sqlite3';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createFolder, type Statement, TestStore } from '../fixture.ts';
 

@@ -1,5 +1,5 @@
 /** Tests SlotIndex against a Map. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { type SlotIndexEntry, SlotIndex } from '../../src/slot-index.ts';
 

@@ -569,7 +569,7 @@ export const corruptSnapshotCases: readonly ConformanceCase<CorruptibleSnapshotS
         const verify = async () => (await store.open(meta)).verify();
         const read = async () => {
           const reader = await store.open(meta);
-          for (let offset = 0; offset < meta.bytes; ) {
+          for (let offset = 0; offset < meta.bytes;) {
             const bytes = await reader.read(offset, 70_000);
             const expected = sampleContent(meta.bytes).subarray(offset, offset + bytes.length);
             assert.ok(bytes.length > 0 && Buffer.compare(bytes, expected) === 0, 'wrong bytes');

@@ -87,7 +87,7 @@ export async function commitSnapshot(
 export async function readContent(store: SnapshotStore, meta: SnapshotMeta): Promise<Uint8Array> {
   const reader = await store.open(meta);
   const bytes = new Uint8Array(meta.bytes);
-  for (let offset = 0; offset < meta.bytes; ) {
+  for (let offset = 0; offset < meta.bytes;) {
     const chunk = await reader.read(offset, 70_000);
     assert.ok(chunk.length > 0);
     bytes.set(chunk, offset);

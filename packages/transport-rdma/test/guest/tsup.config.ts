@@ -39,7 +39,7 @@ export default defineConfig({
   splitting: false,
   outDir: 'prebuilds',
   format: ['esm'],
-  target: 'node20',
+  target: 'node26',
   silent: true,
   noExternal: [/.*/],
   define: { CONTRACTS: 'false' },

@@ -128,7 +128,7 @@ async function readLines(file: string, onLines: (lines: string) => void): Promis
   let fd: number | undefined;
   try {
     fd = await promisify(fs.open)(file, 'r');
-    for (let rest = ''; ; ) {
+    for (let rest = ''; ;) {
       const length = await readPieces(fd, pieces);
       if (length === 0) return;
       const text = rest + buffer.toString('latin1', 0, length);

@@ -1,6 +1,6 @@
 /** The wire format of the control messages that open and close a channel. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import {
   type ControlType,

@@ -266,15 +266,11 @@ test('resolves a host name on every dial, so that a peer can move', async (conte
   let resolvedIp = '127.0.0.1';
   const lookups: string[] = [];
   type LookupCallback = (error: null, address: unknown, family: number) => void;
-  const resolve = (
-    name: string,
-    options: { all?: boolean } | LookupCallback,
-    callback?: LookupCallback,
-  ): void => {
-    // `listen` also calls `lookup`, without options.
-    if (typeof options === 'function') return options(null, name, 4);
-    lookups.push(name);
-    callback?.(null, options.all === true ? [{ address: resolvedIp, family: 4 }] : resolvedIp, 4);
+  const resolve = (name: string, options: { all?: boolean }, callback: LookupCallback): void => {
+    // `listen` also calls `lookup`, with an IP address.
+    const address = name.startsWith('127.') ? name : resolvedIp;
+    if (address !== name) lookups.push(name);
+    callback(null, options.all === true ? [{ address, family: 4 }] : address, 4);
   };
   const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as typeof dns.lookup);
   try {

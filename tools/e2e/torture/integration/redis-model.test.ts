@@ -1,6 +1,6 @@
 /** Tests the Redis model, in particular that its pruning never changes a verdict. */
 import { checkLinearizability, type Operation } from '@rsl/simulator';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   applyCommand,

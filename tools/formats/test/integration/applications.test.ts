@@ -7,9 +7,8 @@ import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { decodeRecord } from '@rsl/machine/src/work/work-item.ts';
 import { restoreBackup, silentLogger, startNode } from '@rsl/node';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { SqliteStore } from '@rsl/state-sqlite';
-import { setup as buildSqlite } from '../../../repo/native/sqlite-setup.ts';
 import { fileLogOptions, patiently, sendInSession, user } from '../../node-fixtures.ts';
 import { runRsl } from '../../programs/deployment-fixture.ts';
 import { afterPackagesMachine } from '../../programs/after-packages-machine.ts';
@@ -65,8 +64,6 @@ async function checkWork(
   ]);
   await expect.poll(() => delivered).toEqual(new Set(expectedPhases.map((p) => `${p} retried`)));
 }
-
-beforeAll(buildSqlite, /* timeoutMs */ 900_000);
 
 describe.each(releasedCommits)('the data of %s', (commit) => {
   describe.each([

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { npmNameOf, prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
+import { npmNameOf, smallPackages, root, withTempDir } from '../../packages/tarballs.ts';
 import { publishPackages, type PublishOptions } from '../publish-packages.ts';
 import { listPackages, readManifest } from '../workspace.ts';
 import {
@@ -64,7 +64,7 @@ async function rehearse(folder: string): Promise<void> {
   await checkPublished(copy, registry.url);
 
   step('run the example scripts, and rebuild an addon');
-  const libraries = prebuiltPackages.map(npmNameOf).join(' ');
+  const libraries = smallPackages.map(npmNameOf).join(' ');
   await inBoth((app) => app.sh(`${app.manager} add ${libraries}`));
   await inBoth(checkScripts);
   step('refuse to mix two copies of a package');

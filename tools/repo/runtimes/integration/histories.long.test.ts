@@ -93,13 +93,11 @@ test.for(Object.entries(programs))(
       expect(await members.replay(history), history).toBe(result);
     }
     const result = await members.write('warm');
-    // The SQLite driver is compiled for one version of Node.
-    const nodes = program.needs === 'sqlite' ? [] : otherNodes();
     const others: [name: string, ...command: string[]][] = [
       ['the default stack', process.execPath],
       ['a small stack', process.execPath, '--stack-size=250'],
       ['a small heap', process.execPath, '--max-old-space-size=128'],
-      ...nodes.map((node): [string, string] => ['another Node', node]),
+      ...otherNodes().map((node): [string, string] => ['another Node', node]),
     ];
     for (const [name, ...command] of others) {
       const expected = program.stops?.includes(name) ? 'stopped' : result;

@@ -1,4 +1,4 @@
-// A member whose results differ between Node 20 and Node 26. The parent calls it by message.
+// A member whose results differ between Node and Bun. The parent calls it by message.
 import { defineMachine, silentLogger, startNode } from '@rsl/node';
 import { answerParent, describeError } from './answer-parent.mjs';
 

@@ -5,7 +5,7 @@ import type BetterSqlite from 'better-sqlite3';
 import { schema, type Sql, sqlCommands, sqlQueries, sqlTable } from '../machines/sql-table.ts';
 import { times } from '../machines/rows.ts';
 import { fill, type NodeWithClient, patient, start, startWithClient } from '../nodes.ts';
-import { importOptional, MissingPackageError } from '../optional-packages.ts';
+import { importOptional } from '../optional-packages.ts';
 import { quote, rsl, script } from '../programs.ts';
 import { formatCount, type Section } from '../section.ts';
 import { type Meter, once, prepared, repeat, repeatSync, throughJson } from '../timing.ts';
@@ -45,13 +45,7 @@ function driverPath(): string {
 
 function openDatabase(file: string): BetterSqlite.Database {
   const Database = createRequire(import.meta.url)(driverPath()) as typeof BetterSqlite;
-  try {
-    return new Database(file);
-  } catch (cause) {
-    if (!/bindings file|NODE_MODULE_VERSION/.test(String(cause))) throw cause;
-    const advice = 'run `npm run install` in the folder of that package';
-    throw new MissingPackageError(`better-sqlite3 is not compiled; ${advice}`, { cause });
-  }
+  return new Database(file);
 }
 
 function toSql(database: BetterSqlite.Database): Sql {

@@ -16,7 +16,7 @@ import type { CountedTimers } from './timers.ts';
 /** About 5% above the counts that were measured on `limitsPlatform`. */
 const limits: Record<Api, number> = { bytes: 192_000, typed: 328_000 };
 /** Another version of V8 or another instruction set gives other counts. */
-const limitsPlatform = 'Node 20 on x64';
+const limitsPlatform = 'Node 26 on x64';
 const warmUpSlots = 12_000;
 /** Enough for several collections of the young generation, so that one more matters little. */
 const countedSlots = 3_000;

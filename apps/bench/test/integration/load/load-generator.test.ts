@@ -21,7 +21,7 @@ test('each command has a distinct expected result', () => {
 test('cycles through all commands without skipping any', () => {
   const commands = new RandomCommands(8);
   let count = 0;
-  for (; count < 16_384; ) {
+  for (; count < 16_384;) {
     const { commands: taken, from } = commands.nextBatch(1_000);
     expect(from).toBe(count);
     count += taken.length;

@@ -63,7 +63,7 @@ function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page 
   // If the command is already sure to exceed its budget, do not spend time reading the keys.
   if (countMax * stepsPerKey > stepsAvailable) return { start: end - countMax, end, pattern, type };
   let start = end;
-  for (let steps = 0; start > end - countMax && steps < pageStepsMax; ) {
+  for (let steps = 0; start > end - countMax && steps < pageStepsMax;) {
     const length = keyspace.entryAt(--start)?.key.length ?? 0;
     steps += stepsPerKey + length / bytesPerStep + globSteps(pattern ?? '', 1, length);
   }

@@ -32,7 +32,7 @@ const replyBytesPerOperation = 24;
 function parseOperations(args: Args): Operation[] {
   const operations: Operation[] = [];
   let overflow: Operation['overflow'] | undefined = 'WRAP';
-  for (let i = 1; i < args.count; ) {
+  for (let i = 1; i < args.count;) {
     if (args.is(i, 'OVERFLOW') && i + 1 < args.count) {
       overflow = overflowModes.find((mode) => args.is(i + 1, mode));
       if (overflow === undefined) throw new CommandError('ERR Invalid OVERFLOW type specified');

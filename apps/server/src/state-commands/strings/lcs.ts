@@ -82,7 +82,7 @@ function findMatches(a: string, b: string): Match[] {
   const isRedundant = (i: number, j: number): boolean =>
     (((table[i * rowWords + (j >> 5)] as number) >>> (j & 31)) & 1) === 1;
   const matches: Match[] = [];
-  for (let [i, j] = [a.length, b.length]; i > 0 && j > 0; ) {
+  for (let [i, j] = [a.length, b.length]; i > 0 && j > 0;) {
     let length = 0;
     for (; i > 0 && a[i - 1] === b[j - 1]; i--, j--) length++;
     if (length > 0) matches.push({ startA: i, startB: j, length });

@@ -86,7 +86,7 @@ export class SortedSet extends ItemTable<ScoredMember> {
   /** Several times faster than the tree's own `at`, which builds an iterator. */
   #itemAt(rank: number): ScoredMember {
     let node = this.#tree.root as unknown as TreeNode;
-    for (let rest = rank; ; ) {
+    for (let rest = rank; ;) {
       const leftCount = node.left?.['_count'] ?? 0;
       if (rest === leftCount) return node.key;
       node = (rest < leftCount ? node.left : node.right) as TreeNode;

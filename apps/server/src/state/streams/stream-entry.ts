@@ -23,8 +23,7 @@ export function encodeEntry(id: StreamId, args: Args, first: number): StreamEntr
     const end = args.end(i);
     // `copy` allocates, and is slower than a loop for a short string.
     if (args.length(i) > 64) offset += args.bytes.copy(bytes, offset, args.start(i), end);
-    else
-      for (let from = args.start(i); from < end; ) bytes[offset++] = args.bytes[from++] as number;
+    else for (let from = args.start(i); from < end;) bytes[offset++] = args.bytes[from++] as number;
   }
   return bytes.toString('latin1', 0, length);
 }

@@ -102,7 +102,7 @@ function* decodeBlock(): Decoder<Block> {
   check(count > 0 && count <= addedCount && addedCount <= blockEntriesMax);
   check(listpackBytes < 2 ** 30 && fieldsHash < 2 ** 30);
   const entries: StreamEntry[] = [];
-  for (let previous = ''; entries.length < count; ) {
+  for (let previous = ''; entries.length < count;) {
     const entry = yield;
     const { length } = stringsOfEntry(entry);
     const id = entry.slice(0, idBytes);
@@ -128,7 +128,7 @@ function* decodeGroup(): Decoder<ConsumerGroup> {
     const [consumerName = '', seenAtMs, pendingCount] = fieldsOf(yield, 3);
     const consumer = createConsumer(copyOf(consumerName), toCount(seenAtMs), undefined);
     const pending: PendingEntry[] = [];
-    for (const count = toCount(pendingCount); pending.length < count; ) {
+    for (const count = toCount(pendingCount); pending.length < count;) {
       const entry = yield;
       const [deliveredAtMs, deliveryCount] = fieldsOf(entry, 2);
       const id = idOf(entry);

@@ -163,7 +163,7 @@ export class Stream {
 
 function countBelow(entries: readonly StreamEntry[], bound: string): number {
   let low = 0;
-  for (let high = entries.length; low < high; ) {
+  for (let high = entries.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((entries[middle] as StreamEntry) < bound) low = middle + 1;
     else high = middle;

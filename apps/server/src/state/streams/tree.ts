@@ -46,7 +46,7 @@ export function itemAt<Item extends TreeItem>(
   position: number,
 ): Item | undefined {
   let rest = position;
-  for (let node = tree; node !== undefined; ) {
+  for (let node = tree; node !== undefined;) {
     const end = spanOf(node.left) + node.item.span;
     if (rest < spanOf(node.left)) node = node.left;
     else if (rest < end) return node.item;
@@ -61,7 +61,7 @@ export function itemAt<Item extends TreeItem>(
 /** Returns the number of positions that the items with keys below `key` occupy. */
 export function spanBefore(tree: Tree<TreeItem>, key: string): number {
   let span = 0;
-  for (let node = tree; node !== undefined; ) {
+  for (let node = tree; node !== undefined;) {
     if (node.item.key < key) {
       span += spanOf(node.left) + node.item.span;
       node = node.right;
@@ -76,7 +76,7 @@ export function* itemsOf<Item extends TreeItem>(
   firstKey = '',
 ): Generator<Item, void, undefined> {
   const ancestors: Node<Item>[] = [];
-  for (let node = tree; node !== undefined; ) {
+  for (let node = tree; node !== undefined;) {
     if (node.item.key < firstKey) node = node.right;
     else {
       ancestors.push(node);
@@ -138,7 +138,7 @@ export function withoutItemsBefore<Item extends TreeItem>(
 /** Returns the first index from `start` whose key is at least `key`, or `end`. */
 function bisect(items: readonly TreeItem[], key: string, start: number, end: number): number {
   let low = start;
-  for (let high = end; low < high; ) {
+  for (let high = end; low < high;) {
     const middle = (low + high) >> 1;
     if ((items[middle] as TreeItem).key < key) low = middle + 1;
     else high = middle;

@@ -54,7 +54,7 @@ async function transcribe(port: number, steps: readonly Step[]): Promise<string[
       const index = clients.push(await RedisClient.connect(port)) - 1;
       void clients[index]?.call(...first).then((reply) => replies.set(index, reply));
     } else lines.push(JSON.stringify(await main.pipeline(...step)));
-    for (let blocked = -1; blocked + replies.size !== clients.length; )
+    for (let blocked = -1; blocked + replies.size !== clients.length;)
       blocked = await countBlocked();
     const served = JSON.stringify([...replies].sort(([a], [b]) => a - b));
     lines.push(`${step.map((words) => words.join(' ')).join('; ')} → ${served}`);

@@ -1,7 +1,7 @@
 /** Property tests of `ReplyWriter`. */
 import assert from 'node:assert/strict';
 import { type RespValue, RespError, RespReader } from '@rsl/fixtures/server/resp-reader.ts';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ReplySink } from '../../../src/resp/reply-sink.ts';
 import { ReplyWriter } from '../../../src/resp/reply-writer.ts';
@@ -26,7 +26,7 @@ const bulk = fc.oneof(
 const inBothVersions = (text: string): readonly [string, string] => [text, text];
 const counts = fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 2 ** 32 }));
 
-const part: Arbitrary<Part> = fc.oneof(
+const part: fc.Arbitrary<Part> = fc.oneof(
   line.map((t): Part => ({ call: (r) => r.simple(t), wire: inBothVersions(`+${t}\r\n`) })),
   fc.string({ unit: byte, maxLength: 40 }).map(
     (t): Part => ({
@@ -130,7 +130,7 @@ test(
   propertyTimeoutMs,
 );
 
-const value: Arbitrary<RespValue> = fc.letrec<{ value: RespValue }>((tie) => ({
+const value: fc.Arbitrary<RespValue> = fc.letrec<{ value: RespValue }>((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
     fc.string({ unit: byte, maxLength: 30 }),

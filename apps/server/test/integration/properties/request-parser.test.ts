@@ -1,7 +1,7 @@
 /** Property tests that compare `RequestParser` with the reference parser. */
 import assert from 'node:assert/strict';
 import { type EndState, parse, type ParseResult } from '@rsl/fixtures/server/reference-parser.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProtocolError, RequestTooLargeError } from '../../../src/resp/protocol-error.ts';
 import { RequestParser } from '../../../src/resp/request-parser.ts';

@@ -90,7 +90,7 @@ test('scripts that are merely cached give way to keys', () => {
     database.run('EVAL', `return ${i >> 1} --${value.slice(0, 30_000)}`, 0);
   }
   expect(keyspace.scripts.bytes).toBeGreaterThan(4 * value.length);
-  for (let key = 0; database.run('SET', key, value) === 'OK'; ) key++;
+  for (let key = 0; database.run('SET', key, value) === 'OK';) key++;
   expect(keyspace.usedBytes).toBeGreaterThan(4 * MiB);
 });
 

@@ -7,7 +7,7 @@ import {
   types,
 } from '@rsl/fixtures/server/command-samples.ts';
 import { Database, parseStateCommand } from '@rsl/fixtures/server/database.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { BundleWriter } from '../../../src/bundle/bundle-writer.ts';
 import { sha1Of } from '../../../src/lua/lua-engine.ts';
@@ -99,11 +99,14 @@ const writes = stateCommands.filter(({ kind }) => kind === 'write');
 
 /** A sample of any write command, with random keys and items. Most keys have the right type. */
 const command: fc.Arbitrary<Words> = fc
-  .tuple(fc.noBias(fc.constantFrom(...writes)), fc.infiniteStream(fc.noBias(fc.nat())))
+  .tuple(
+    fc.noBias(fc.constantFrom(...writes)),
+    fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity }),
+  )
   .map(([{ group, name }, numbers]) => {
     const random = numbers[Symbol.iterator]();
     const pick = (choices: readonly string[]): string =>
-      choices[random.next().value % choices.length] as string;
+      choices[(random.next().value as number) % choices.length] as string;
     const fitting = keys.filter((key) => key.endsWith(keyOfGroup[group] ?? group));
     const extra = name === 'script' ? ['FLUSH', 'LOAD return(3)'] : [];
     const form = pick([...(samples[name] ?? '').split(' | '), ...extra]);

@@ -1,5 +1,5 @@
 /** Checks Deque against an array model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Deque } from '../../../src/state/deque.ts';
 

@@ -1,5 +1,5 @@
 /** Checks ExpiryHeap against a sorted array. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Entry } from '../../../src/state/entry.ts';
 import { ExpiryHeap } from '../../../src/state/expiry-heap.ts';

@@ -1,5 +1,5 @@
 /** Checks KeyIndex against a Map model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Entry } from '../../../src/state/entry.ts';
 import { KeyIndex } from '../../../src/state/key-index.ts';

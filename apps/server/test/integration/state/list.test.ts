@@ -1,6 +1,6 @@
 /** Checks List and its copies against an array model. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { List } from '../../../src/state/list.ts';
 

@@ -34,7 +34,7 @@ class ScryptThread {
 
   constructor() {
     this.#worker.on('message', (key: Uint8Array) => this.#onKey(key));
-    this.#worker.on('error', (error) => this.#stop(explainStartFailure(error)));
+    this.#worker.on('error', (error: Error) => this.#stop(explainStartFailure(error)));
     this.#worker.on('exit', () => this.#stop(new Error('the thread that runs scrypt exited')));
   }
 

@@ -68,7 +68,7 @@ export class ConnectionCommands {
       if (error !== undefined) context.replica.relay.load.onRefused(weight);
       return error;
     };
-    for (let from = 0; from < count; ) {
+    for (let from = 0; from < count;) {
       if (from > 0) yield;
       const part = partAt(commands, from, context.replica.relay);
       const nowMs = clock.nowMs();

@@ -319,7 +319,7 @@ export class WatchHub {
 
   *#markAllDue(): Steps {
     const { changes, replica } = this.#options;
-    for (let hold; (hold = this.#held.takeEnded()) !== undefined; )
+    for (let hold; (hold = this.#held.takeEnded()) !== undefined;)
       for (const outcome of hold.outcomes) yield* this.#endHold(outcome, hold.state);
     for (const subscription of this.#unconfirmed) {
       if (subscription.confirmation > this.#confirmations.succeeded) break;

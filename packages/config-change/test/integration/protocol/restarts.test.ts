@@ -17,7 +17,7 @@ function crashDuringChange(id: number, writes: number, durableAppends: number): 
     cluster.nowMs < endMs && writesDone < writes;
     cluster.tick()
   ) {
-    for (let isBusy = true; isBusy && writesDone < writes; ) {
+    for (let isBusy = true; isBusy && writesDone < writes;) {
       isBusy = cluster.inFlight.length > 0;
       for (const node of cluster.running) {
         if (node.disk.pendingWrites.length === 0 || writesDone >= writes) continue;

@@ -1,5 +1,5 @@
 /** Tests the verdicts of DivergenceDetector, given histories in any order and from any run. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { propertyRuns } from '../../../test/properties/runs.ts';
 import { ChecksumHistory } from '../../codec/checksum-history.ts';

@@ -44,7 +44,7 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
   });
   /** Lets time pass, and returns the alarms. */
   const run = (forMs: number): readonly Alarm[] => {
-    for (const endMs = nowMs + forMs; nowMs < endMs; ) monitor.onTick((nowMs += 100));
+    for (const endMs = nowMs + forMs; nowMs < endMs;) monitor.onTick((nowMs += 100));
     return alarms;
   };
   return { application, monitor, peers, run, view };

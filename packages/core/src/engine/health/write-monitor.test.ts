@@ -36,14 +36,14 @@ function setUp({ canProbe = true } = {}) {
   const monitor = new WriteMonitor({ log, timings, appends, lifecycle, clock, quiescence });
   /** Lets `forMs` pass without the engine's ticks, and fires all timers after each `stepMs`. */
   const runTimers = (forMs: number, stepMs = 100): void => {
-    for (const endMs = nowMs + forMs; nowMs < endMs; ) {
+    for (const endMs = nowMs + forMs; nowMs < endMs;) {
       nowMs += stepMs;
       for (const tick of timers) tick();
     }
   };
   /** Lets `forMs` pass, with a tick after each `stepMs`. */
   const run = (forMs: number, stepMs: number = tickMs): void => {
-    for (const endMs = nowMs + forMs; nowMs < endMs; ) monitor.onTick((nowMs += stepMs));
+    for (const endMs = nowMs + forMs; nowMs < endMs;) monitor.onTick((nowMs += stepMs));
   };
   const write = (forMs: number): void => {
     appends.isWriting = true;

@@ -5,7 +5,7 @@ import { bytesOf, Cluster, textOf } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine } from '@rsl/machine';
 import { packTokens, tags } from '@rsl/machine/src/values/tokens.ts';
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { propertyRuns } from '../../properties/runs.ts';
 import {

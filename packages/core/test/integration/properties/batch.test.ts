@@ -1,5 +1,5 @@
 /** Compares the batch codec with a reference parser written from the wire format document. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../../src/codec/batch.ts';
 import { encodeSubBatch, type SubBatchSession } from '../../../src/codec/sub-batch.ts';

@@ -1,6 +1,6 @@
 /** Compares the message codec with a reference encoder, and fuzzes the decoder. */
 import { frameOfEngineMessage } from '@rsl/fixtures/core/frame-samples.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../../src/codec/frame.ts';
 import { type EngineMessage, readEngineMessage } from '../../../src/codec/engine-codec.ts';

@@ -1,5 +1,5 @@
 /** Round-trips and fuzzes the encodings of session tables, control commands and sub-batches. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSubBatches, encodeSubBatch } from '../../../src/codec/sub-batch.ts';
 import { isRslError } from '../../../src/errors/errors.ts';

@@ -1,6 +1,6 @@
 /** Compares `SessionTable` with a reference model, with and without saving and restoring it. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import type { SessionState } from '../../../src/sessions/session-state.ts';
 import { sessionCapacityOf, sessionLimits } from '../../../src/sessions/session-limits.ts';

@@ -1,6 +1,6 @@
 /** Compares the execution of slots that use sessions with a reference model, also on replay. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { sealBatch } from '../../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../../src/codec/sub-batch.ts';

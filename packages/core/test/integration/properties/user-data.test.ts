@@ -5,7 +5,7 @@ import { noSavepoints } from '@rsl/fixtures/core/no-savepoints.ts';
 import { MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { describeValue } from '@rsl/fixtures/machine/values.ts';
 import { type Commands, defineMachine, type MachineInstance, onDisk } from '@rsl/machine';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   createStopValue,

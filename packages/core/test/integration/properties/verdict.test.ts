@@ -1,6 +1,6 @@
 /** Compares the verdict on a group's health with a search through all sets of failures (H1). */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import {
   type GroupFacts,

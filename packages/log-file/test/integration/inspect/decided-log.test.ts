@@ -1,7 +1,7 @@
 /** Tests `openDecidedLog`, which reads the decided values of a log without opening it. */
 import fs from 'node:fs';
 import type { LogRecord, Value } from '@rsl/core/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { openDecidedLog } from '../../../src/inspect/index.ts';
 import { CrashFileSystem } from '../../crash-file-system.ts';

@@ -1,6 +1,6 @@
 /** Property tests of crash recovery after random histories. */
 import fs from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createFileSystem } from '../../../src/format/file-system.ts';
 import { CrashFileSystem, type SurvivalPredicate } from '../../crash-file-system.ts';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore } from '@rsl/core/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FileLogStore } from '../../../src/file-log-store.ts';
 import { CrashFileSystem } from '../../crash-file-system.ts';

@@ -1,7 +1,7 @@
 /** Property test of crash recovery in a shared log, after random histories of several groups. */
 import fs from 'node:fs';
 import type { LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CrashFileSystem, type SurvivalPredicate } from '../../crash-file-system.ts';
 import { propertyTimeoutMs, runParameters } from '../../properties/runs.ts';

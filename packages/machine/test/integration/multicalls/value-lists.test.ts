@@ -1,6 +1,6 @@
 /** Tests that the compact encoding of a multicall's values neither changes nor drops anything. */
 import { describeValue } from '@rsl/fixtures/machine/values.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readValueList, ValueListWriter } from '../../../src/codec/value-lists.ts';
 import { packTokens, tags, unpackTokens } from '../../../src/values/tokens.ts';

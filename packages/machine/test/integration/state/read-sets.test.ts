@@ -1,7 +1,7 @@
 /** Tests that a watch is woken by every change of what it has read, and by no other write. */
 import { Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, type ReadSet } from '@rsl/machine';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readsMax } from '../../../src/state/read-sets.ts';
 

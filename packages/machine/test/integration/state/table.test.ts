@@ -1,5 +1,5 @@
 /** Tests a table against a `Map`, over histories that are long enough for many compactions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Table } from '../../../src/state/table.ts';
 

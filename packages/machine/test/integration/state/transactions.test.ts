@@ -1,6 +1,6 @@
 /** Property tests: generated handlers behave on a tracked state as they do on ordinary objects. */
 import { compareChecksums, compareWithModel } from '@rsl/fixtures/machine/compare.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 const runParameters = (count: number) => ({

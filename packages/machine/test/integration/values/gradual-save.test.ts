@@ -9,7 +9,7 @@ import {
   startSave,
   track,
 } from '@rsl/fixtures/machine/values.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ImageStream } from '@rsl/core/internal';
 import { defineMachine } from '../../../src/define-machine.ts';

@@ -10,7 +10,7 @@ import {
   startSave,
   track,
 } from '@rsl/fixtures/machine/values.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 const saveTracked = (state: object): Buffer => Buffer.concat([...startSave(track(state))]);

@@ -45,6 +45,7 @@ const commonOptions = {
   metafile: true,
   format: 'cjs',
   platform: 'node',
+  // The inserted checks know no newer syntax, such as `using`.
   target: 'node20',
   supported: {
     // The guards see the promises of these only if they are compiled to `new Promise`.
@@ -185,7 +186,7 @@ export class Bundler {
       outfile: `${file}.js`,
       write: false,
       target: 'node20',
-      // Node 20 accepts `assert { type: 'json' }`, but the parser does not.
+      // A package may have `assert { type: 'json' }`, which the parser refuses.
       supported: { 'import-assertions': false },
       sourcemap: 'inline',
       sourcesContent: false,

@@ -76,7 +76,7 @@ export class ImportGraph {
       return [name, version, relative(folder, file).replaceAll(sep, '/')].join('\0');
     });
     // Split each group until its files have the same text, and import the same groups.
-    for (let count = this.#imports.size; count !== new Set(firsts.values()).size; ) {
+    for (let count = this.#imports.size; count !== new Set(firsts.values()).size;) {
       const before = firsts;
       count = new Set(before.values()).size;
       firsts = this.#groupBy((file, imports) => {

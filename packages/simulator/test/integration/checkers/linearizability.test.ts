@@ -1,5 +1,5 @@
 /** Tests of the linearizability checker, against a register and a list. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   checkLinearizability,

@@ -1,6 +1,6 @@
 /**
  * Follows "Changing the runtime or the processor" in docs/guide/operations.md, with a group of
- * three whose results differ between two versions of Node.
+ * three whose results differ between two runtimes.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
@@ -70,16 +70,18 @@ async function closeUnderLoad(group: Group): Promise<void> {
   await Promise.all([group.call(1, 'close'), group.call(2, 'close'), load]);
 }
 
-/** `oldNode` and `newNode` are the paths of the executables. */
-export async function checkNodeUpgrade(cwd: string, oldNode: string, newNode: string) {
+/** `oldPath` and `newPath` are the paths of the executables. */
+export async function checkDifferingResults(cwd: string, oldPath: string, newPath: string) {
   const evaluate = (code: string): string[] =>
-    [oldNode, newNode].map((executable) => run(executable, ['-p', code], cwd).trim());
+    [oldPath, newPath].map((executable) => run(executable, ['-p', code], cwd).trim());
   assert.notEqual(...(evaluate('1.05 ** 10') as [string, string]));
-  const [oldName, newName] = evaluate('`Node ${process.versions.node} `');
+  const [oldName, newName] = evaluate(
+    'process.isBun ? `Bun ${Bun.version}` : `Node ${process.versions.node}`',
+  );
   const advice = 'Changing the runtime or the processor';
 
   await withGroup(cwd, async (group) => {
-    await group.create((id) => (id === 3 ? newNode : oldNode));
+    await group.create((id) => (id === 3 ? newPath : oldPath));
     // Member 3 computes a balance that the others outvote, so it must not acknowledge that.
     await assert.rejects(group.deposit(3, 1), /RSL_(DIVERGED|OUTCOME_UNKNOWN)/);
     const reason = `^RSL_DIVERGED.* runs on ${newName}.* replica 1 on ${oldName}.*${advice}`;
@@ -87,11 +89,11 @@ export async function checkNodeUpgrade(cwd: string, oldNode: string, newNode: st
   });
 
   await withGroup(cwd, async (group) => {
-    await group.create(() => oldNode);
+    await group.create(() => oldPath);
     // The second round is the rollback.
     for (const [from, to, fromName, toName] of [
-      [oldNode, newNode, oldName, newName],
-      [newNode, oldNode, newName, oldName],
+      [oldPath, newPath, oldName, newName],
+      [newPath, oldPath, newName, oldName],
     ] as const) {
       await closeUnderLoad(group);
       const reason = `RSL_REPLAY_MISMATCH.* ran on ${fromName}.* now runs on ${toName}.*${advice}`;
