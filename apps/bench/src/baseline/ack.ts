@@ -17,7 +17,7 @@ export function encodeAck(bytes: number): Uint8Array {
  * only the last one in each received chunk is reported.
  */
 export function listenForAcks(socket: Socket, listener: (bytes: number) => void): void {
-  let remainder = Buffer.alloc(0);
+  let remainder: Buffer = Buffer.alloc(0);
   socket.on('data', (bytes: Buffer) => {
     const buffered = remainder.length === 0 ? bytes : Buffer.concat([remainder, bytes]);
     const end = buffered.length - (buffered.length % ackBytes);
