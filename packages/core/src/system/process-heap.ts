@@ -26,13 +26,12 @@ export function readProcessLimits(): ProcessLimits {
   // `--max-old-space-size` overrides a worker's own limit.
   const workerMiB = threads.resourceLimits.maxOldGenerationSizeMb;
   const workerFlag = workerMiB === undefined ? '' : `--max-old-space-size=${workerMiB} `;
-  const heapBytes = oldGenerationBytesOf(
-    v8.getHeapStatistics().heap_size_limit,
-    workerFlag + flags,
-  );
   // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
   const containerBytes = process.constrainedMemory() || Infinity;
-  return { heapBytes, systemBytes: Math.min(containerBytes, totalmem()) };
+  const systemBytes = Math.min(containerBytes, totalmem());
+  const limitBytes = v8.getHeapStatistics().heap_size_limit;
+  const heapBytes = oldGenerationBytesOf(limitBytes, workerFlag + flags, systemBytes);
+  return { heapBytes, systemBytes };
 }
 
 class ProcessHeap implements Heap {
@@ -88,13 +87,22 @@ async function collectIncrementally(): Promise<unknown> {
 }
 
 /** V8 reports only the limit of the whole heap. Derives the old generation's part from `flags`. */
-export function oldGenerationBytesOf(heapLimitBytes: number, flags: string): number {
-  const bytesOf = (pattern: RegExp): number =>
-    Number([...flags.matchAll(pattern)].at(-1)?.[1] ?? 0) * MiB;
-  const oldSpaceBytes = bytesOf(/--max[-_]old[-_]space[-_]size[= ](\d+)/g);
+export function oldGenerationBytesOf(
+  heapLimitBytes: number,
+  flags: string,
+  systemBytes: number,
+): number {
+  const numberOf = (pattern: RegExp): number =>
+    Number([...flags.matchAll(pattern)].at(-1)?.[1] ?? 0);
+  // A percentage overrides a size, in whichever order the two flags stand.
+  const percent = numberOf(/--max[-_]old[-_]space[-_]size[-_]percentage[= ]([\d.]+)/g);
+  const oldSpaceBytes =
+    percent > 0
+      ? Math.floor((systemBytes * percent) / 100 / MiB) * MiB
+      : numberOf(/--max[-_]old[-_]space[-_]size[= ](\d+)/g) * MiB;
   if (oldSpaceBytes > 0) return Math.min(oldSpaceBytes, heapLimitBytes);
   // The young generation has three semi-spaces. By default it is less than an eighth of the heap.
-  const youngBytes = 3 * bytesOf(/--max[-_]semi[-_]space[-_]size[= ](\d+)/g);
+  const youngBytes = 3 * MiB * numberOf(/--max[-_]semi[-_]space[-_]size[= ](\d+)/g);
   return heapLimitBytes - (youngBytes > 0 ? youngBytes : Math.floor(heapLimitBytes / 8));
 }
 
