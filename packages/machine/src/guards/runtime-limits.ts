@@ -56,13 +56,20 @@ export function withLimitsOf<T>({ isEarly = false }: { isEarly?: boolean }, run:
   }
 }
 
-/** Returns `exception`, or the one of its causes, that reports a limit. Runs no getter. */
+/**
+ * Returns the error that reports a limit: `exception`, one of its causes, or one of the two errors
+ * in a `SuppressedError`. Runs no getter.
+ */
 export function findLimitError(exception: unknown): Error | undefined {
   if (areLimitsResults) return undefined;
-  let error = exception;
-  for (let i = 0; i < causesMax && types.isNativeError(error); i += 1) {
+  const errors = [exception];
+  for (let i = 0; i < errors.length && i < causesMax; i += 1) {
+    const error = errors[i];
+    if (!types.isNativeError(error)) continue;
     if (reportsLimit(error)) return error;
-    error = fieldOf(error, 'cause');
+    const isPair = fieldOf(error, 'name') === 'SuppressedError';
+    if (isPair) errors[errors.length] = fieldOf(error, 'error');
+    errors[errors.length] = fieldOf(error, isPair ? 'suppressed' : 'cause');
   }
   return undefined;
 }
@@ -82,6 +89,8 @@ function reportsLimit(error: Error): boolean {
         some(rangeMessages, (start) => message.startsWith(start)) ||
         some(lengthMessages, (start) => message.startsWith(start) && isLength(message, start))
       );
+    case 'TypeError':
+      return message === 'Invalid string length'; // From `toHex` and `toBase64`.
     case 'SyntaxError':
       return (
         message.startsWith('Invalid regular expression: ') &&

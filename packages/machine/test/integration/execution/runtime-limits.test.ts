@@ -22,6 +22,13 @@ function errorOf(run: () => unknown): unknown {
   return expect.fail('expected an exception');
 }
 
+/** Runs the steps from the last to the first. */
+function disposeOf(...steps: (() => unknown)[]): void {
+  const stack = new DisposableStack();
+  for (const step of steps) stack.defer(step);
+  stack.dispose();
+}
+
 /** Runs `use` with ever more room on the stack. Returns what it has thrown on the way. */
 function errorsOnFullStack(use: () => unknown): unknown[] {
   const errors: unknown[] = [];
@@ -63,6 +70,9 @@ const limits: Record<string, Body> = {
   'the cause of an ApplicationError': () => {
     throw Object.assign(new ApplicationError('invalid', 'failed'), { cause: errorOf(recurse) });
   },
+  'an error that a disposal has suppressed': () => disposeOf(expect.fail, recurse),
+  'a disposal that has suppressed an error': () => disposeOf(recurse, expect.fail),
+  'a long hexadecimal text': () => new Uint8Array(constants.MAX_STRING_LENGTH).toHex(),
   'a copy': () => copyOf(overflowingProxy()),
   'a long string': () => 'a'.repeat(2 ** 31),
   'a large bigint': () => 1n << (2n ** 31n),
