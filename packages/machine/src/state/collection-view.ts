@@ -237,6 +237,11 @@ const operations: Readonly<Record<string, Operation>> = {
     return get(view, key);
   },
   getOrInsertComputed(view, key, compute) {
+    if (running.rules !== 'earlier-copy') {
+      if (typeof compute !== 'function')
+        throw new TypeError('getOrInsertComputed needs a function');
+      if (key === 0) key = 0; // A map turns -0 into 0.
+    }
     if (view.find(key) < 0) view.put(key, (compute as (key: unknown) => unknown)(key));
     return get(view, key);
   },

@@ -80,6 +80,8 @@ export class Tracker implements Transactions, ViewOwner {
   #loopParent: View | undefined;
   #deferred: DeferredViews | undefined;
   #drafts: Drafts | undefined;
+  /** By how much the call has changed the number of places that hold a stored binary value. */
+  #placeChanges: Map<Cell, number> | undefined;
   #loggerReads: LoggerReads | undefined;
   /** The view whose keys were listed last. */
   #listedView: View | undefined;
@@ -200,7 +202,7 @@ export class Tracker implements Transactions, ViewOwner {
     this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
     this.#scan = undefined;
-    this.#deferred = this.#loopParent = undefined;
+    this.#deferred = this.#loopParent = this.#placeChanges = undefined;
     forgetIndexedArrays();
     this.#drafts = this.#loggerReads = this.#listedView = this.#lastCollection = undefined;
   }
@@ -443,8 +445,14 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   onRemoved(item: unknown): void {
-    if (item instanceof Cell && item.data === undefined)
-      (this.#viewOf(item) as Draft).placeCount -= 1;
+    if (!(item instanceof Cell)) return;
+    if (item.data === undefined) (this.#viewOf(item) as Draft).placeCount -= 1;
+    else if (item.tag === tags.binary) this.#countPlaces(item, -1);
+  }
+
+  #countPlaces(cell: Cell, change: number): void {
+    const changes = (this.#placeChanges ??= new Map<Cell, number>());
+    changes.set(cell, (changes.get(cell) ?? 0) + change);
   }
 
   /** Notes that one more place holds the cell of `view`, and returns that cell. */
@@ -453,6 +461,7 @@ export class Tracker implements Transactions, ViewOwner {
     if (!this.#isCurrent(view)) throw keptViewError();
     if (cell.data !== undefined && !cell.isShared) this.#rows.forget(view.parent);
     if (cell.data !== undefined || (view as Draft).placeCount++ > 0) cell.markShared();
+    if (cell.data !== undefined && cell.tag === tags.binary) this.#countPlaces(cell, 1);
     return cell;
   }
 
@@ -494,7 +503,21 @@ export class Tracker implements Transactions, ViewOwner {
   #copyAllIn(drafts: readonly Draft[]): void {
     this.#isReadingDrafts = true;
     const queue = drafts.filter((draft) => !draft.isNew || draft.placeCount > 0);
-    for (let i = 0; i < queue.length; i += 1) this.#copyIn(queue[i] as Draft, queue);
+    let transferred: Draft[] | undefined;
+    for (let i = 0; i < queue.length; i += 1) {
+      const draft = queue[i] as Draft;
+      if (this.#isTransferred(draft)) (transferred ??= []).push(draft);
+      else this.#copyIn(draft, queue);
+    }
+    // Check again, because one of the new objects may hold such a value.
+    for (const draft of transferred ?? [])
+      if (!this.#isTransferred(draft)) this.#copyIn(draft, queue);
+  }
+
+  /** True if the call has detached and removed a value, as in `row.data = row.data.transfer()`. */
+  #isTransferred({ cell, value }: Draft): boolean {
+    if ((this.#placeChanges?.get(cell) ?? 0) >= 0 || running.rules === 'earlier-copy') return false;
+    return ((ArrayBuffer.isView(value) ? value.buffer : value) as ArrayBuffer).detached;
   }
 
   /**
