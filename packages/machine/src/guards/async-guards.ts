@@ -20,7 +20,7 @@ const refused = patternOf([
   'MessageChannel|BroadcastChannel|(Readable|Writable|Transform|Compression|Decompression)Stream',
   'AbortSignal.timeout|Atomics.waitAsync|WebAssembly.(compile|instantiate)*|Array.fromAsync',
   `${ioModules}.*`,
-  'process.(nextTick|send|on|once|addListener|exit|reallyExit|abort|kill|chdir)',
+  'process.(nextTick|send|on|once|addListener|exit|reallyExit|abort|kill|chdir|execve)',
   'crypto.(webcrypto.)?subtle.*',
   'events.(on|once)|util.callbackify',
   'stream.(pipeline|finished|compose|(Readable|Duplex).from|(promises|consumers|web).*)',
@@ -39,11 +39,11 @@ const holders = patternOf([
 ]);
 /** The `asyncMethods` of these classes return promises, or report errors in a later tick. */
 const asyncClasses = patternOf([
-  'Blob|File|Request|Response|EventTarget|AbortController',
+  'Blob|File|Request|Response|EventTarget|AbortController|AsyncDisposableStack',
   'stream.(Readable|Writable|Duplex|Transform|PassThrough)',
 ]);
 const asyncMethods = [
-  'arrayBuffer blob bytes formData json stream text dispatchEvent abort',
+  'arrayBuffer blob bytes formData json stream text dispatchEvent abort disposeAsync',
   'write end destroy pipe push resume',
 ].flatMap((names) => names.split(' '));
 /** What a package schedules while it loads never runs, so that all evaluations stay alike. */

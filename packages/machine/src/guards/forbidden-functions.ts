@@ -19,6 +19,11 @@ export const forbidden = {
     keys: ['hrtime', 'uptime'],
     fixedResult: (key) => (key === 'hrtime' ? [0, 0] : 0),
   },
+  temporal: {
+    label: 'Temporal.Now',
+    source: 'time',
+    keys: ['instant', 'plainDateISO', 'plainDateTimeISO', 'plainTimeISO', 'zonedDateTimeISO'],
+  },
   os: {
     label: 'os',
     source: 'environment',
@@ -40,6 +45,7 @@ export const forbidden = {
       'generateKeyPairSync',
       'generatePrimeSync',
       'publicEncrypt',
+      'encapsulate',
     ],
   },
 } satisfies Record<string, Forbidden>;

@@ -11,6 +11,7 @@ import {
   type Guard,
   guardRandom,
   isTopLevel,
+  noteRead,
   noteTopLevelIo,
   readTime,
   refuse,
@@ -24,6 +25,7 @@ import { withReflectionGuards } from '../guards/frozen-objects.ts';
 import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import { copyDate } from '../guards/guarded-date.ts';
+import { running } from '../state/view-rules.ts';
 
 const realRandom = Math.random;
 
@@ -64,6 +66,7 @@ export class CopyGuards {
       crypto,
       process: overlay(process, forPackages),
       ...this.#guardTemporal(),
+      ...this.#guardNavigator(),
     });
     this.modules = {
       process: globals.process,
@@ -103,6 +106,7 @@ export class CopyGuards {
   }
 
   #refuseAsync(path: string, guard: Guard): void {
+    if (running.rules === 'earlier-copy' && path.startsWith('AsyncDisposableStack')) return;
     if (isTopLevel()) return checkTopLevel(path, guard);
     // A package may remember that it has started to initialize itself.
     this.#onUse();
@@ -155,9 +159,31 @@ export class CopyGuards {
   #guardTemporal(): Record<string, object> {
     const { Temporal } = globalThis as { Temporal?: { Now: object } };
     if (Temporal === undefined) return {};
-    const keys = Object.getOwnPropertyNames(Temporal.Now).filter((key) => key !== 'timeZoneId');
-    const guards = this.#guardsOf(Temporal.Now, { label: 'Temporal.Now', source: 'time', keys });
+    const guards = this.#guardsOf(Temporal.Now, forbidden.temporal);
     return { Temporal: overlay(Temporal, { Now: overlay(Temporal.Now, guards) }) };
+  }
+
+  /** Its other properties depend only on the runtime, which the members compare. */
+  #guardNavigator(): Record<string, object> {
+    if (!('navigator' in globalThis)) return {};
+    const countProcessors = (): number => {
+      const what = 'navigator.hardwareConcurrency';
+      if (running.rules === 'earlier-copy') return navigator.hardwareConcurrency;
+      if (currentPhase() === 'set-up') {
+        noteRead(what, 'environment', get);
+        return 1;
+      }
+      this.#onUse();
+      checkUse(what, 'environment');
+      return navigator.hardwareConcurrency;
+    };
+    const get = (target: object, key: string | symbol): unknown => {
+      if (key === 'hardwareConcurrency') return countProcessors();
+      // All of the process shares the locks, and they are asynchronous.
+      if (key === 'locks' && running.rules !== 'earlier-copy') return undefined;
+      return Reflect.get(target, key);
+    };
+    return { navigator: new Proxy(navigator, { get }) };
   }
 }
 

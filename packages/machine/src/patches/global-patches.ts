@@ -142,6 +142,7 @@ function patchForImported(): () => void {
   Reflect.set(prototype, 'constructor', Date);
   patch(Math, 'random', guardRandom);
   patchAll(performance, forbidden.performance);
+  if ('Temporal' in globalThis) patchAll(Temporal.Now, forbidden.temporal);
   patchAll(process.hrtime, forbidden.hrtime);
   patchAll(process, forbidden.process);
   patchAll(nodeCrypto.webcrypto, forbidden.webCrypto);

@@ -22,13 +22,17 @@ function needsPolyfill(name: string): boolean {
   return isStandard && !nativeNames.includes(name);
 }
 
-export function createGlobalScope(guards: CopyGuards): GlobalScope {
+/** These hold data of one process or host, which no other replica has. */
+const storageNames = ['localStorage', 'sessionStorage'];
+
+/** `hasStorage` is for a copy that an earlier version of RSL has run with `storageNames`. */
+export function createGlobalScope(guards: CopyGuards, hasStorage: boolean): GlobalScope {
   const { builtin, nodeBuiltin } = loadDependency('globals');
   const global: Record<string, unknown> = {};
   const define = (name: string | symbol, value: unknown): unknown =>
     Object.defineProperty(global, name, { value, writable: true, configurable: true });
   for (const name of Object.keys({ ...builtin, ...nodeBuiltin })) {
-    if (!(name in globalThis)) continue;
+    if (!(name in globalThis) || (!hasStorage && storageNames.includes(name))) continue;
     // Node loads many of its globals on first use.
     const get = (): unknown => guards.guardAsync(name, Reflect.get(globalThis, name));
     const set = (value: unknown): void => void define(name, value);

@@ -159,7 +159,8 @@ class CopyScript {
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
       Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
-    const { fallback, parameters } = createGlobalScope(guards);
+    const isEarlierCopy = !hashesSqlIn(this.#copy);
+    const { fallback, parameters } = createGlobalScope(guards, /* hasStorage */ isEarlierCopy);
     const scope: Record<string, unknown> = {
       ...parameters,
       ...createFileLoaders(load),

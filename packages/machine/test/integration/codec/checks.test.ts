@@ -19,6 +19,7 @@ function start<S>(state: () => S) {
 }
 
 const empty = () => ({});
+const { publicKey } = nodeCrypto.generateKeyPairSync('x25519');
 
 describe('clocks and random numbers', () => {
   test.each<[string, string, () => unknown]>([
@@ -26,6 +27,9 @@ describe('clocks and random numbers', () => {
     ['process.hrtime.bigint()', '`now`', () => process.hrtime.bigint()],
     ['process.hrtime()', '`now`', () => process.hrtime()],
     ['process.uptime()', '`now`', () => process.uptime()],
+    ['Temporal.Now.instant()', '`now`', () => String(Temporal.Now.instant())],
+    ['Temporal.Now.plainDateISO()', '`now`', () => String(Temporal.Now.plainDateISO())],
+    ['crypto.encapsulate()', '`random()`', () => nodeCrypto.encapsulate(publicKey)],
     ['crypto.randomUUID()', '`random()`', () => crypto.randomUUID()],
     ['crypto.getRandomValues()', '`random()`', () => crypto.getRandomValues(new Uint8Array(1))],
     ['crypto.randomBytes()', '`random()`', () => nodeCrypto.randomBytes(1)],
