@@ -70,8 +70,8 @@ const limits: Record<string, Body> = {
   'the cause of an ApplicationError': () => {
     throw Object.assign(new ApplicationError('invalid', 'failed'), { cause: errorOf(recurse) });
   },
-  'an error that a disposal has suppressed': () => disposeOf(expect.fail, recurse),
-  'a disposal that has suppressed an error': () => disposeOf(recurse, expect.fail),
+  'an error that a disposal has suppressed': () => disposeOf(() => expect.fail(), recurse),
+  'a disposal that has suppressed an error': () => disposeOf(recurse, () => expect.fail()),
   'a long hexadecimal text': () => new Uint8Array(constants.MAX_STRING_LENGTH).toHex(),
   'a copy': () => copyOf(overflowingProxy()),
   'a long string': () => 'a'.repeat(2 ** 31),
