@@ -91,8 +91,6 @@ export class SqliteStore implements Store {
   #scanner: DamageScanner | undefined;
   /** True from the end of a migration that has written, until its changes are committed. */
   #hasUncommittedMigration = false;
-  /** The rows that are being read. Until they end, the connection accepts no other statement. */
-  #cursor: Iterator<unknown> | undefined;
   /** The saves that have begun, and have neither ended nor been canceled. */
   readonly #saves = new Set<Generator<unknown>>();
 
@@ -157,8 +155,11 @@ export class SqliteStore implements Store {
 
   /** For a statement without columns, returns how many rows it has changed. */
   #readAll(statement: Database.Statement, values: unknown[], isData: boolean): unknown[] | number {
-    if (statement.reader) return readRows((this.#cursor = statement.iterate(...values)));
-    return countChanges(statement, values, isData);
+    if (!statement.reader) return countChanges(statement, values, isData);
+    const { runner } = this.#connected();
+    const rows = readRows((runner.cursor = statement.iterate(...values)));
+    runner.cursor = undefined;
+    return rows;
   }
 
   #execute<T>(sql: string, values: readonly unknown[], use: Execute<T>): T {
@@ -298,17 +299,15 @@ export class SqliteStore implements Store {
 
   /** Keeps the changes of a call. */
   release(): void {
+    this.#guard((runner) => runner.undoFailedStatement());
     this.#write('RELEASE handler');
     this.#endCall();
   }
 
   /** Discards the changes of a call. */
   rollBack(): void {
-    // The time limit of a query may have ended it without closing its cursor.
-    this.#cursor?.return?.();
-    this.#cursor = undefined;
     this.#hasSetTemporaryFolder = false;
-    this.#guard((runner) => runner.rollBack('handler'));
+    this.#guard((runner) => runner.rollBack());
     this.#endCall();
   }
 
@@ -450,6 +449,7 @@ export class SqliteStore implements Store {
   #disconnect(): void {
     this.#scanner?.stop();
     this.#isOpen = this.#hasUncommittedMigration = false;
+    this.#connection?.runner.closeCursor();
     this.#connection?.db.close();
     this.#connection = undefined;
   }

@@ -2,7 +2,7 @@
  * Runs the application's statements so that their effects depend only on the database's contents,
  * and not on what this connection has done since it was opened.
  */
-import { chargeScan, chargeSteps } from '@rsl/machine/internal';
+import { chargeScan, chargeSteps, findLimitError } from '@rsl/machine/internal';
 import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
 import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
@@ -58,6 +58,10 @@ export class StatementRunner {
   #hasTriggerWithRank = false;
   /** The connection may have cached a schema or FTS5 settings that a rollback would undo. */
   #hasCachedChanges = false;
+  /** True while the savepoint of a statement is open. */
+  #isInStatement = false;
+  /** The rows that are being read. Until they end, the connection accepts no other statement. */
+  cursor: Iterator<unknown> | undefined;
   isMigrating = false;
   /** True if a statement has written since `begin`. */
   hasWritten = false;
@@ -81,20 +85,41 @@ export class StatementRunner {
     this.writeChecksum = 0;
   }
 
-  rollBack(savepoint: 'handler' | 'statement'): void {
+  /** Discards the changes since `begin`. The time limit may have ended a statement anywhere. */
+  rollBack(): void {
+    this.closeCursor();
+    this.#isInStatement = this.hasWritten = false;
+    this.#rollBackTo('handler');
+  }
+
+  closeCursor(): void {
+    this.cursor?.return?.();
+    this.cursor = undefined;
+  }
+
+  /** A full stack can interrupt this too, so whatever follows a statement calls it again. */
+  undoFailedStatement(): void {
+    this.closeCursor();
+    // A fault of the disk may have ended the whole transaction.
+    if (this.#isInStatement && this.#db.inTransaction) this.#rollBackTo('statement');
+    this.#isInStatement = false;
+  }
+
+  #rollBackTo(savepoint: 'handler' | 'statement'): void {
     this.own(`ROLLBACK TO ${savepoint}`).run();
-    this.own(`RELEASE ${savepoint}`).run();
-    if (savepoint === 'handler') this.hasWritten = false;
     try {
       if (this.#hasCachedChanges) this.reloadSchema();
     } catch (cause) {
+      if (findLimitError(cause) !== undefined) throw cause;
       // This schema has loaded before, so the error must not become a statement's.
       throw new Error(`the schema no longer loads: ${(cause as Error).message}`, { cause });
     }
+    this.own(`RELEASE ${savepoint}`).run();
   }
 
   /** Passes the statement to `use`. If this throws, the statement has had no effect. */
   run<T>(source: string, values: readonly unknown[], use: Execute<T>): T {
+    this.undoFailedStatement();
     const prepared = this.#prepare(source);
     const { kind, statement } = prepared;
     chargeSteps(statementSteps);
@@ -108,6 +133,7 @@ export class StatementRunner {
     const mayConfigure = hasFullText && (prepared.namesRank || this.#hasTriggerWithRank);
     this.#hasCachedChanges ||= changesSchema || mayConfigure;
     this.own('SAVEPOINT statement').run();
+    this.#isInStatement = true;
     try {
       // A connection learns the version of an FTS5 table's settings only from a read, and forgets
       // it whenever SQLite reloads the schema. A `rebuild` would then store the version 0.
@@ -124,10 +150,10 @@ export class StatementRunner {
       if (!hasChecks && !this.isMigrating && ++prepared.writeCount === writesBeforeAnalysis)
         prepared.needsSavepoint = !isUndoneOnError(statement, values);
       this.own('RELEASE statement').run();
+      this.#isInStatement = false;
       return this.#addToChecksum(prepared, values, result);
     } catch (error) {
-      // A fault of the disk may have ended the whole transaction.
-      if (this.#db.inTransaction) this.rollBack('statement');
+      this.undoFailedStatement();
       throw error;
     }
   }

@@ -106,6 +106,8 @@ export class RespServer {
   private constructor(server: Server, options: RespServerOptions) {
     const { replica, machine, limits, tls, users } = options;
     const { budget = budgetOf(), workShare = shareOf() } = options;
+    // Each queued command is charged for a whole pool, which is 8 times as large by default.
+    Buffer.poolSize = 8 * 1_024;
     this.#server = server;
     this.#logger = options.logger;
     this.#tls = tls;

@@ -1,5 +1,5 @@
 /** A store needs no other writable folder than its own. */
-import { rmSync, statSync, utimesSync } from 'node:fs';
+import { rmSync, watch, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createFolder, TestStore } from '../fixture.ts';
@@ -8,11 +8,18 @@ import { createFolder, TestStore } from '../fixture.ts';
 const rows = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 200)
   SELECT printf('%.*c', 100000, 'x') || i AS a FROM n`;
 
-/** SQLite deletes a temporary file at once, but creating it changes the time of its folder. */
-function createsFileIn(folder: string, run: () => unknown): boolean {
-  utimesSync(folder, 0, 0);
+/** A temporary file has no name in its folder, but Linux reports the writes to it as `#INODE`. */
+function createsFileIn(folder: string, run: () => unknown): Promise<boolean> {
+  const names: string[] = [];
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const watcher = watch(folder, (_, name) => {
+    names.push(String(name));
+    if (name === 'end') resolve(names.some((one) => /^(#\d+$|etilqs_)/.test(one)));
+  });
+  onTestFinished(() => watcher.close());
   run();
-  return statSync(folder).mtimeMs > 0;
+  writeFileSync(join(folder, 'end'), '');
+  return promise;
 }
 
 function createStore(): TestStore {
@@ -30,13 +37,13 @@ test.each([
   const [store, other] = [createStore(), createStore()];
   await other.db.close();
   rmSync(dirname(other.file), { recursive: true });
-  expect(createsFileIn(dirname(store.file), () => store.command(sql))).toBe(true);
+  expect(await createsFileIn(dirname(store.file), () => store.command(sql))).toBe(true);
 });
 
-test('SQLITE_TMPDIR chooses another folder', () => {
+test('SQLITE_TMPDIR chooses another folder', async () => {
   const folder = createFolder();
   vi.stubEnv('SQLITE_TMPDIR', folder);
   onTestFinished(() => void vi.unstubAllEnvs());
   const store = createStore();
-  expect(createsFileIn(folder, () => store.command(update))).toBe(true);
+  expect(await createsFileIn(folder, () => store.command(update))).toBe(true);
 });

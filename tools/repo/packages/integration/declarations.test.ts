@@ -62,7 +62,9 @@ async function resultsOf(name: string): Promise<string> {
     type Result<F> = F extends (...args: never) => infer R ? Awaited<R>
       : F extends { prototype: infer P } ? P : F;
     declare function resultOf<F>(value: F): Result<F>;
-    declare function membersOf<X>(value: X): { [K in keyof X]: Result<X[K]> };
+    // Node's own types declare these two with \`any\`.
+    type Own<K> = Exclude<K, 'listeners' | 'rawListeners'>;
+    declare function membersOf<X>(value: X): { [K in keyof X as Own<K>]: Result<X[K]> };
     ${Object.keys(entryPoint)
       .map((key) => `export const ${key}Result = resultOf(library.${key});`)
       .join('\n')}`;

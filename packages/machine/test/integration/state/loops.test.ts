@@ -92,7 +92,7 @@ test('the last row of a loop prints, and is refused, like the first', async () =
   await command(({ rows }) => {
     kept = [...rows];
     assert.equal(inspect(kept.at(-1)), inspect(createRow(length - 1)));
-    assert.equal(inspect(kept.at(-1), { customInspect: false }), '{}');
+    assert.equal(inspect(kept.at(-1), { customInspect: false }), 'Proxy({})');
   });
   const row = kept[200] as Row;
   const keptError = 'an earlier call has kept';
