@@ -4,10 +4,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
 
-test('matches zlib for any length, range and initial value', () => {
+test('matches zlib for any length, range and initial value', async () => {
   const bytes = fc.uint8Array({ maxLength: 700, size: 'max' });
   const initial = fc.integer({ min: 0, max: 2 ** 32 - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, initial, fc.nat(700), fc.nat(150), (data, seed, offset, length) => {
       const start = offset % (data.length + 1);
       const end = Math.min(start + length, data.length);

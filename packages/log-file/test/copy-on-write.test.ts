@@ -37,7 +37,9 @@ function createDisk(fields: object = noSpace) {
     },
     rename: (from, to) =>
       disk.failing === 'rename' && to.endsWith('.log') ? fail('rename') : real.rename(from, to),
-    syncDirectory: () => void (disk.failing === 'fsync' && fail('fsync')),
+    syncDirectory: () => {
+      if (disk.failing === 'fsync') fail('fsync');
+    },
   };
   return Object.assign(disk, { files });
 }

@@ -64,8 +64,8 @@ const handshakes: fc.Arbitrary<Handshake> = fc.record({
   processId: fc.stringMatching(/^[0-9a-f]{16}$/),
 });
 
-test('reads any handshake from any chunks and returns the trailing bytes', () => {
-  fc.assert(
+test('reads any handshake from any chunks and returns the trailing bytes', async () => {
+  await fc.assert(
     fc.property(
       handshakes,
       fc.nat(20),

@@ -11,10 +11,10 @@ interface Element {
 
 const compare = (a: Element, b: Element): number => a.priority - b.priority || a.id - b.id;
 
-test('yields its elements in order after any additions, removals and changes', () => {
+test('yields its elements in order after any additions, removals and changes', async () => {
   const action = fc.constantFrom('add', 'add', 'add', 'remove', 'take', 'reorder', 'replace');
   const steps = fc.array(fc.tuple(action, fc.nat(), fc.nat(9)), { maxLength: 200, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (actions) => {
       const queue = new PriorityQueue<Element>((a, b) => compare(a, b) < 0);
       const list: Element[] = [];

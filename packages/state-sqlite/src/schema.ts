@@ -39,16 +39,29 @@ export const isApplicationEntry = "tbl_name NOT GLOB '_rsl*'";
 
 export const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
+const statementsByDb = new WeakMap<Database.Database, Map<string, Database.Statement>>();
+
+/**
+ * Prepares one of the store's own statements, once. The driver frees a statement only in a later
+ * turn of the event loop, and each change of the schema visits all that exist.
+ */
+export function ownStatement(db: Database.Database, source: string): Database.Statement {
+  let statements = statementsByDb.get(db);
+  if (statements === undefined) statementsByDb.set(db, (statements = new Map()));
+  let statement = statements.get(source);
+  if (statement === undefined) statements.set(source, (statement = db.prepare(source)));
+  return statement;
+}
+
 export const readSchema = (db: Database.Database): SchemaEntry[] =>
-  db
-    .prepare<[], SchemaEntry>(
-      `SELECT rowid AS id, type, name, tbl_name AS tableName, sql,
+  ownStatement(
+    db,
+    `SELECT rowid AS id, type, name, tbl_name AS tableName, sql,
          CASE WHEN rootpage = 0 THEN NULL
            WHEN type = 'index' OR EXISTS (SELECT 1 FROM pragma_index_info(entry.name)) THEN 'index'
            ELSE 'table' END AS tree
        FROM sqlite_schema AS entry WHERE ${isApplicationEntry} ORDER BY rowid`,
-    )
-    .all();
+  ).all() as SchemaEntry[];
 
 export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
   type === 'table' && tree !== null;
@@ -56,7 +69,7 @@ export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
 /** Throws if the rows of the table could not be saved. */
 export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): TableLayout {
   type Column = { name: string; type: string; pk: number; hidden: number };
-  const columns = db.prepare<[string], Column>('SELECT * FROM pragma_table_xinfo(?)').all(name);
+  const columns = ownStatement(db, 'SELECT * FROM pragma_table_xinfo(?)').all(name) as Column[];
   if (columns.length > columnsMax) {
     const advice = `split it into tables of at most ${columnsMax} columns`;
     throw unsupportedError(`the table ${name} with ${columns.length} columns`, advice);

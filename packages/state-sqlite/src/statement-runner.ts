@@ -8,6 +8,7 @@ import { largestRowIdError, largestRowIdMessage } from './errors.ts';
 import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
 import {
   holdsRows,
+  ownStatement,
   quote,
   readLayout,
   readSchema,
@@ -50,7 +51,6 @@ function chargeRows<T>(result: T): T {
 export class StatementRunner {
   readonly #db: Database.Database;
   readonly #prepared = new Map<string, Prepared>();
-  readonly #own = new Map<string, Database.Statement>();
   /** Each finds a row ID or a counter that is too large, in a table that can have no triggers. */
   #rowIdChecks: Database.Statement[] = [];
   #fullTextTables: string[] = [];
@@ -74,9 +74,7 @@ export class StatementRunner {
 
   /** Returns one of the store's own statements, to which no rules apply. */
   own(source: string): Database.Statement {
-    let statement = this.#own.get(source);
-    if (statement === undefined) this.#own.set(source, (statement = this.#db.prepare(source)));
-    return statement;
+    return ownStatement(this.#db, source);
   }
 
   begin(): void {
@@ -200,7 +198,7 @@ export class StatementRunner {
    */
   reloadSchema(): void {
     const db = this.#db;
-    db.pragma('writable_schema = RESET');
+    db.exec('PRAGMA writable_schema = RESET');
     this.#prepared.clear();
     const schema = readSchema(db);
     const virtual = schema.filter(({ tree, type }) => type === 'table' && tree === null);

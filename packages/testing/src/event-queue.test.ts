@@ -3,9 +3,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 
-test('pops events in the order of a stable sort by time', () => {
+test('pops events in the order of a stable sort by time', async () => {
   const steps = fc.array(fc.option(fc.nat(20), { freq: 4 }), { maxLength: 400, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (times) => {
       const queue = new EventQueue();
       const list: { atMs: number; run: () => void }[] = [];

@@ -108,7 +108,9 @@ class MemorySnapshotStore implements SnapshotStore {
       throw new InvalidOptionError(kind, 'another writer is open; commit or abort it first');
     }
     checkWritable(this.#disk);
-    const onEnd = (): void => void delete this.#writers[kind];
+    const onEnd = (): void => {
+      delete this.#writers[kind];
+    };
     const writer = new MemoryWriter(this.#disk, descriptor, source, onEnd);
     this.#writers[kind] = writer;
     return writer;

@@ -64,7 +64,9 @@ export async function openClientPort(
     address: formatAddress(await port.listen(address)),
     onServing: () => {},
     tick: () => port.tick(),
-    close: async (connectionsClosed) => void (await Promise.all([port.close(), connectionsClosed])),
+    close: async (connectionsClosed) => {
+      await Promise.all([port.close(), connectionsClosed]);
+    },
   };
 }
 

@@ -19,7 +19,9 @@ const connectors: Record<string, (port: number) => Promise<Client>> = {
       get: (key) => redis.get(key),
       incr: (key) => redis.incr(key),
       lpush: (key, value) => redis.lpush(key, value),
-      close: async () => void (await redis.quit()),
+      close: async () => {
+        await redis.quit();
+      },
     };
   },
   'node-redis': async (port) => {

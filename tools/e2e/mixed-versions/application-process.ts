@@ -81,12 +81,16 @@ const options = { timeoutMs: hangTimeoutMs };
 const operations = {
   status: async () => node.status(),
   state: (writer: string) => node.queries.state(writer, options),
-  createGroup: async () => void (await node.createGroup(options)),
+  createGroup: async () => {
+    await node.createGroup(options);
+  },
   canStop: () => node.replica.canStop(),
   transferLeadership: (to: number) => node.transferLeadership(to, options),
   replace: (remove: number, add: string) =>
     node.members.change({ remove, add: parseMembers(add) }, options),
-  saveSnapshot: async () => void (await node.snapshots.saveNow()),
+  saveSnapshot: async () => {
+    await node.snapshots.saveNow();
+  },
   backUp: (directory: string) => node.backup(directory, options),
 };
 export type Operations = typeof operations;

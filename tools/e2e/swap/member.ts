@@ -90,7 +90,9 @@ async function startComposed() {
   const server = await serveClients(replica, { listen: clients, stateMachine, logger });
   return {
     replica,
-    saveSnapshot: async () => void (await saves.saveNow()),
+    saveSnapshot: async () => {
+      await saves.saveNow();
+    },
     entries: () => stateMachine.queries(replica).entries(undefined, patiently),
     renew: (renewed: number) => changes.change({ renew: [renewed] }, patiently),
     storeAddresses: () => changes.change({ move: peers }, patiently),
@@ -114,7 +116,9 @@ async function startWholeNode() {
   });
   return {
     replica: node.replica,
-    saveSnapshot: async () => void (await node.snapshots.saveNow()),
+    saveSnapshot: async () => {
+      await node.snapshots.saveNow();
+    },
     entries: () => node.queries.entries(undefined, patiently),
     renew: (renewed: number) => node.members.renew(renewed, patiently),
     storeAddresses: () => node.members.move(members, patiently),

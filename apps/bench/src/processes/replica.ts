@@ -42,8 +42,9 @@ export function replicaFunctions(setup: ReplicaSetup) {
       const listen = tcpListener('127.0.0.1:0');
       return (await serveClients(replica, { listen, stateMachine: machine })).address;
     },
-    createGroup: async (members: readonly PeerAddress[]) =>
-      void (await replica.createGroup(members)),
+    createGroup: async (members: readonly PeerAddress[]) => {
+      await replica.createGroup(members);
+    },
     leader: () => replica.status().leader,
     /** Equal on replicas that have executed the same commands. */
     state: () => `${machine.commandCount} ${machine.checksum}`,

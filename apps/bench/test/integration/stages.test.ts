@@ -38,8 +38,10 @@ class SlowMachine extends ChecksumStateMachine {
   }
 }
 
-const runAfter = (ms: number, run: () => void): void =>
-  void (ms === 0 ? setImmediate(run) : setTimeout(run, ms));
+const runAfter = (ms: number, run: () => void): void => {
+  if (ms === 0) setImmediate(run);
+  else setTimeout(run, ms);
+};
 
 /** Returns the address of a proxy for `address`, which delays the bytes in each direction. */
 async function startProxy(address: string, delayMsOf: (part: Part) => number): Promise<string> {

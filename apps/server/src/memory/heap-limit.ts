@@ -13,8 +13,7 @@ const MiB = 1024 * 1024;
  * it before anything is opened or logged.
  */
 export function raiseHeapLimit(maxMemory: number | undefined): void {
-  const { execve } = process;
-  if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
+  if (maxMemory === undefined || process.platform === 'win32') return;
   // Keep a heap limit that the operator has set explicitly.
   if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;
   // Do not restart if that would lose an IPC channel, or settings that were read from a pipe.
@@ -25,5 +24,5 @@ export function raiseHeapLimit(maxMemory: number | undefined): void {
   if (planMemory({ ...limits, heapBytes }).safeBytesMax <= planMemory(limits).safeBytesMax) return;
   const { argv, env, execArgv, execPath } = process;
   const flag = `--max-old-space-size=${Math.ceil(heapBytes / MiB)}`;
-  execve(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], env);
+  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], env);
 }

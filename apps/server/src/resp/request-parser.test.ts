@@ -54,9 +54,9 @@ const word = fc.string({
 });
 const sizes = fc.array(fc.integer({ min: 1, max: 20 }), { size: 'max', maxLength: 200 });
 
-test('round-trips commands however the input is split', () => {
+test('round-trips commands however the input is split', async () => {
   const command = fc.array(word, { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 20 }), sizes, (commands, chunkSizes) => {
       const bytes = bytesOf(commands.map(encode).join(''));
       expect(parse(split(bytes, chunkSizes))).toEqual({ commands, error: undefined });
@@ -65,13 +65,13 @@ test('round-trips commands however the input is split', () => {
   );
 });
 
-test('parses arbitrary bytes to the same commands and error however they are split', () => {
+test('parses arbitrary bytes to the same commands and error however they are split', async () => {
   const fragment = fc.oneof(
     word,
     fc.constantFrom('*1\r\n', '*2\r\n$3\r\n', '$4\r\nPING\r\n', '\r\n', '*-1\r\n', '"a\\x41', "'"),
     fc.array(word, { minLength: 1, maxLength: 4 }).map(encode),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fragment, { maxLength: 12 }), sizes, (fragments, chunkSizes) => {
       const bytes = bytesOf(fragments.join(''));
       expect(parse(split(bytes, chunkSizes))).toEqual(parse([bytes]));

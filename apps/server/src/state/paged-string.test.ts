@@ -7,7 +7,7 @@ const nearBoundary = fc
   .tuple(fc.nat(3), fc.constantFrom(-1, 0, 1, 500))
   .map(([pages, shift]) => Math.max(0, pages * pageBytes + shift));
 
-test('writes match those to a plain string, leave copies alone, and can be undone', () => {
+test('writes match those to a plain string, leave copies alone, and can be undone', async () => {
   const property = fc.property(fc.array(fc.tuple(nearBoundary, nearBoundary)), (writes) => {
     const paged = new PagedString();
     let plain = '';
@@ -29,5 +29,5 @@ test('writes match those to a plain string, leave copies alone, and can be undon
       expect(copy.toString()).toBe(before);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -61,7 +61,7 @@ test('every error is recorded, whether or not the result is wanted', () => {
   expect(unwanted).toEqual(wanted);
 });
 
-test('a damaged bundle gets well-formed replies, and has the same effect without them', () => {
+test('a damaged bundle gets well-formed replies, and has the same effect without them', async () => {
   const intact = bundleOf('RPUSH l a b c', ['LPOP l 2', 'HSET h f 1', 'HGETALL h'], 'INCR l');
   const damage = fc.array(fc.tuple(fc.nat(intact.length - 1), fc.nat(70)), { maxLength: 3 });
   const property = fc.property(damage, (edits) => {
@@ -76,7 +76,7 @@ test('a damaged bundle gets well-formed replies, and has the same effect without
     expect(second.replica.recordedErrors).toEqual(first.replica.recordedErrors);
     expect([...second.machine.save(1)]).toEqual([...first.machine.save(1)]);
   });
-  fc.assert(property, { seed: 9, numRuns: 300 });
+  await fc.assert(property, { seed: 9, numRuns: 300 });
 });
 
 test('a result does not depend on the RESP version or the overflow of an earlier result', () => {

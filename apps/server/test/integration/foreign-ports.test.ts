@@ -41,7 +41,9 @@ const machine = () => new KeyValueMachine(1_000);
 const keysOf = <T extends object>(table: T) => Object.keys(table) as (keyof T & string)[];
 
 function closeLater<Part extends { close(): unknown }>(part: Part) {
-  onTestFinished(async () => void (await part.close()));
+  onTestFinished(async () => {
+    await part.close();
+  });
   return part;
 }
 

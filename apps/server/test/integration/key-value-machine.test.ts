@@ -50,8 +50,8 @@ async function* toAsyncIterable(chunks: readonly Uint8Array[]): AsyncGenerator<U
   yield* chunks;
 }
 
-test('the same commands produce the same replies and the same state', () => {
-  fc.assert(
+test('the same commands produce the same replies and the same state', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       const [first, second] = [new Database(), new Database()];
       expect(execute(first, commands)).toEqual(execute(second, commands));
@@ -141,8 +141,8 @@ test('the result of a bundle contains all its replies, in the requested RESP ver
   );
 });
 
-test('arbitrary bytes produce the same reply and state on every replica, without a crash', () => {
-  fc.assert(
+test('arbitrary bytes produce the same reply and state on every replica, without a crash', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const [first, second] = [Database.inUse(), Database.inUse()];
       const reply = first.replica.executeNow(bytes);

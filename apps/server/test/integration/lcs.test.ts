@@ -24,7 +24,7 @@ function findPairs(a: string, b: string): number[][] {
 
 type Range = [first: number, last: number];
 
-test('LCS finds the same matches as a table of lengths, also across 32-bit words', () => {
+test('LCS finds the same matches as a table of lengths, also across 32-bit words', async () => {
   const run = fc.tuple(fc.constantFrom('a', 'b', '\0', '\xff'), fc.constantFrom(1, 1, 1, 2, 33));
   const text = fc
     .array(run, { maxLength: 30, size: 'max' })
@@ -38,5 +38,5 @@ test('LCS finds the same matches as a table of lengths, also across 32-bit words
     );
     expect(pairs).toEqual(findPairs(a, b));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -230,7 +230,9 @@ test('a server joins with its own certificate, and one without TLS survives SIGH
   const joiner = spawnServer('join', 4, '--listen', listen, '--member', `${sessionAddresses[0]}`);
   const addresses = ['--listen', `127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
   const plain = new ServerProcess('start', '--id', '5', '--data', pathOf('5'), ...addresses);
-  onTestFinished(async () => void (await Promise.all([joiner, plain].map(kill))));
+  onTestFinished(async () => {
+    await Promise.all([joiner, plain].map(kill));
+  });
   await joiner.waitForEvent('ready');
   const client = await RedisClient.connect(await plain.clientPort());
   plain.signal('SIGHUP');

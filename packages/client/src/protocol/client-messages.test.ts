@@ -88,9 +88,9 @@ const message: fc.Arbitrary<ClientMessage> = fc.oneof(
 const frameOf = (original: ClientMessage): Uint8Array =>
   Uint8Array.from(Buffer.concat(encodeClientMessage(original)));
 
-test('round-trips every client protocol message', () => {
+test('round-trips every client protocol message', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(message, (original) => {
       seen.add(original.kind);
       expect(readClientMessage(frameOf(original))).toEqual(original);

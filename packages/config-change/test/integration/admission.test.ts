@@ -76,7 +76,9 @@ test('a joiner stays admitted while the leader changes', async () => {
   const adding = group.configChangeOf(caller).change({ add: [4, 5].map(memberAt) });
   await group.waitForConvergence([1, 4]);
   const changes: boolean[] = [];
-  group.replica(other).on('peer', ({ id, up }) => void (id === 4 && changes.push(up)));
+  group.replica(other).on('peer', ({ id, up }) => {
+    if (id === 4) changes.push(up);
+  });
   await group.stop(leader);
   await group.proposeCommands(await group.leader([caller, other]), 3);
   await group.waitForConvergence([caller, 4]);

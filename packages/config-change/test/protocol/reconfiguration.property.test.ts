@@ -36,7 +36,7 @@ const multiplier = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 
 test(
   'under any faults, all replicas execute the same values, and the final members make progress',
-  () => {
+  async () => {
     const proposals = vi.spyOn(MembershipChange.prototype, 'createStopValue');
     // Checked at every step: one value per slot, one configuration per number, no proposal past a
     // stop, no voter advancing before its stop, and no message revealing state that is not durable.
@@ -59,7 +59,7 @@ test(
       cluster.calls.checkRefusals(cluster.checker, automatic);
     };
     const actionLists = fc.array(actionArbitrary, { minLength: 5, maxLength: 30 });
-    fc.assert(fc.property(actionLists, runScenario), { seed: 15, numRuns: 40 * multiplier });
+    await fc.assert(fc.property(actionLists, runScenario), { seed: 15, numRuns: 40 * multiplier });
   },
   120_000 * multiplier,
 );

@@ -23,8 +23,8 @@ const anyBallot = fc.record({
   proposer: integer(65_535),
 });
 
-test('fencing tokens sort in ballot order as strings', () => {
-  fc.assert(
+test('fencing tokens sort in ballot order as strings', async () => {
+  await fc.assert(
     fc.property(anyBallot, anyBallot, (a, b) => {
       const [tokenA, tokenB] = [fencingTokenOf(a), fencingTokenOf(b)];
       expect(tokenA).toMatch(/^[0-9a-f]{34}$/);
@@ -56,8 +56,8 @@ test('aborts only the signal of the leadership that ended', () => {
   expect(events.map(([, { signal }]) => signal.aborted)).toEqual([true, true, false]);
 });
 
-test('a group with a later initial state has greater fencing tokens, whatever its ballots', () => {
-  fc.assert(
+test('a group with a later initial state has greater fencing tokens, whatever its ballots', async () => {
+  await fc.assert(
     fc.property(anyBallot, anyBallot, integer(2 ** 31 - 1), (a, b, slot) => {
       expect(fencingTokenOf(a, slot) < fencingTokenOf(b, slot + 10 ** 12)).toBe(true);
     }),

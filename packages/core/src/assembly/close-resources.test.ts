@@ -17,7 +17,9 @@ function createContext(failure: RslError | undefined, isLogHung = false) {
     return () => clearImmediate(immediate);
   };
   const clock = { ...systemClock, everyMs };
-  const watchLog = (onStalled: () => void) => void (isLogHung && setImmediate(onStalled));
+  const watchLog = (onStalled: () => void) => {
+    if (isLogHung) setImmediate(onStalled);
+  };
   return { clock, failure, logger: silentLogger, periodsMs, watchLog };
 }
 

@@ -106,8 +106,8 @@ test('a large copy has its own buffer and stops at the end of the input', () => 
   expect(copy.buffer.byteLength).toBe(expected.length);
 });
 
-test('round-trips safe integers as 64 bits and rejects larger ones', () => {
-  fc.assert(
+test('round-trips safe integers as 64 bits and rejects larger ones', async () => {
+  await fc.assert(
     fc.property(fc.nat({ max: Number.MAX_SAFE_INTEGER }), (value) => {
       const writer = new ByteWriter();
       writer.u64(value);
@@ -120,9 +120,9 @@ test('round-trips safe integers as 64 bits and rejects larger ones', () => {
   );
 });
 
-test('throws RSL_FRAME_INVALID when any field runs past the end', () => {
+test('throws RSL_FRAME_INVALID when any field runs past the end', async () => {
   const reads = ['u8', 'u16', 'u32', 'u64', 'big64', 'slot', 'ballot'] as const;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), fc.constantFrom(...reads), (bytes, field) => {
       const reader = new ByteReader(bytes);
       try {

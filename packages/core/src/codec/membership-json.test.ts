@@ -31,7 +31,7 @@ test('the initial state keeps the key that existing logs and snapshots use', () 
   expect(Buffer.from(membershipToJson(input)).toString()).toBe(stored);
 });
 
-test('rejects anything that is not a valid membership', () => {
+test('rejects anything that is not a valid membership', async () => {
   const invalid: unknown[] = [
     null,
     1,
@@ -50,7 +50,7 @@ test('rejects anything that is not a valid membership', () => {
     ),
   ];
   for (const value of invalid) expect(decode(value), JSON.stringify(value)).toBeUndefined();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       expect(membershipFromJson(bytes)).toBeUndefined();
     }),

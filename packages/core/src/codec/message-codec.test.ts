@@ -120,16 +120,16 @@ function tryReading(frame: Uint8Array): 'read' | 'refused' {
   }
 }
 
-test('round-trips every Paxos message', () => {
-  fc.assert(
+test('round-trips every Paxos message', async () => {
+  await fc.assert(
     fc.property(message, (original) => {
       expect(readMessage(readFrame(frameOf(original)))).toEqual(original);
     }),
   );
 });
 
-test('round-trips engine messages', () => {
-  fc.assert(
+test('round-trips engine messages', async () => {
+  await fc.assert(
     fc.property(engineMessage, (original) => {
       expect(readEngineMessage(readFrame(engineFrameOf(original)))).toEqual(original);
     }),
@@ -172,8 +172,8 @@ test('rejects a 1b with unordered slots or an invalid next slot', () => {
   }
 });
 
-test('rejects a frame truncated at any length', () => {
-  fc.assert(
+test('rejects a frame truncated at any length', async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), (original, index) => {
       const frame = frameOf(original);
       expect(tryReading(frame.subarray(0, index % frame.length))).toBe('refused');
@@ -181,12 +181,12 @@ test('rejects a frame truncated at any length', () => {
   );
 });
 
-test('rejects a frame with one corrupt byte', () => {
+test('rejects a frame with one corrupt byte', async () => {
   const frames = fc.tuple(
     fc.oneof(message.map(frameOf), engineMessage.map(engineFrameOf)),
     fc.nat(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(frames, fc.integer({ min: 1, max: 255 }), ([frame, index], byte) => {
       const position = index % frame.length;
       frame[position] = (frame[position] as number) ^ byte;
@@ -204,9 +204,9 @@ test('returns undefined for an unknown message kind', () => {
   expect(readAny(joinFrame(out))).toBeUndefined();
 });
 
-test('copies what it reads, so the frame buffer can be reused', () => {
+test('copies what it reads, so the frame buffer can be reused', async () => {
   // A transport passes a view of its receive buffer, which the next chunk overwrites.
-  fc.assert(
+  await fc.assert(
     fc.property(message, (original) => {
       const padded = Buffer.concat([Buffer.alloc(3, 1), frameOf(original), Buffer.alloc(3, 1)]);
       const read = readMessage(readFrame(padded.subarray(3, padded.length - 3)));
@@ -216,11 +216,11 @@ test('copies what it reads, so the frame buffer can be reused', () => {
   );
 });
 
-test('round-trips commands from several origins through sub-batches and a batch', () => {
+test('round-trips commands from several origins through sub-batches and a batch', async () => {
   const commands = fc.array(bytes(40), { minLength: 1, maxLength: 20 });
   const subBatches = fc.array(commands, { maxLength: 5 });
   const reader = new BatchReader();
-  fc.assert(
+  await fc.assert(
     fc.property(subBatches, slot, ballot, (lists, stampMs, sealedIn) => {
       const encoded = lists.map((list, i) =>
         encodeSubBatch({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),

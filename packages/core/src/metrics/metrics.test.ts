@@ -37,7 +37,7 @@ function setUp(slotsInFlightMax = 4) {
   };
 }
 
-test('samples one command in 64, regardless of call sizes', () => {
+test('samples one command in 64, regardless of call sizes', async () => {
   const { metrics, snapshot } = setUp();
   const property = fc.property(fc.array(fc.integer({ min: 1, max: 300 })), (counts) => {
     snapshot(true);
@@ -50,7 +50,7 @@ test('samples one command in 64, regardless of call sizes', () => {
     const { count } = snapshot().commandUs;
     expect(Math.abs(count - commands / commandsPerSample)).toBeLessThanOrEqual(1);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('an unsampled command causes no clock read and no allocation', () => {
@@ -187,7 +187,7 @@ test('returns plain data and clears it on reset', () => {
   expect([second.elapsedMs, second.appendUs.count, second.appendUs.mean]).toEqual([0, 0, 0]);
 });
 
-test('a distribution is accurate to three significant figures', () => {
+test('a distribution is accurate to three significant figures', async () => {
   const integer = fc.oneof(fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 1, max: 3e9 }));
   const property = fc.property(fc.array(integer, { minLength: 1, maxLength: 300 }), (values) => {
     const histogram = new Histogram();
@@ -204,7 +204,7 @@ test('a distribution is accurate to three significant figures', () => {
       expect(Math.abs((actual[i] ?? 0) - exact) / exact).toBeLessThan(0.001);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('clamps values outside the range', () => {

@@ -89,7 +89,9 @@ test.each([0, 600])('refuses none of a burst that needs half of its timeout, %i 
 test('is back to normal soon after an overload by callers that retry', () => {
   const { proposals, run, state } = createGroup();
   const call = (attempts: number): void => {
-    const error = (): void => void (attempts > 1 && call(attempts - 1));
+    const error = (): void => {
+      if (attempts > 1) call(attempts - 1);
+    };
     proposals.add([command], { result() {}, error }, state.nowMs + 2_000);
   };
   run(5_000, () => [4, 4, 4].forEach(call));

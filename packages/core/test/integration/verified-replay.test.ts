@@ -220,7 +220,9 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
       const service = new FakeSnapshotsService();
       let context: SnapshotsServiceContext;
       service.start = async (given) => void (context = given);
-      service.onExecuted = (slot) => void (context.state.canSave && savable.push(slot));
+      service.onExecuted = (slot) => {
+        if (context.state.canSave) savable.push(slot);
+      };
       return fakeSnapshots(service);
     };
     const cluster = await start({ snapshots });

@@ -254,8 +254,8 @@ function responseOf(effects: readonly Effect[]): ExpectedResponse {
 
 test(
   'the acceptor responds like a model that retains every record',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, (sequence) => {
         const tester = new AcceptorTester();
         for (const action of sequence) tester.run(action);

@@ -14,7 +14,7 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 test(
   'the cache holds the newest values that fit, and always at least the newest',
-  () => {
+  async () => {
     const bytesMax = 30;
     const steps = fc.array(
       fc.oneof(
@@ -23,7 +23,7 @@ test(
       ),
       { maxLength: 60, size: 'max' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 50 }), steps, (first, sequence) => {
         const cache = new ValueCache(first, bytesMax);
         let next = first;
@@ -57,12 +57,12 @@ test(
 
 test(
   'decided-through is written after slotsInFlightMax slots or 50 ms, and no sooner',
-  () => {
+  async () => {
     const slotsInFlightMax = 5;
     const steps = fc.array(fc.record({ slots: fc.nat({ max: 3 }), ms: fc.nat({ max: 30 }) }), {
       maxLength: 50,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: 9 }), steps, (executed, sequence) => {
         const executor = new Executor(group(3), executed);
         const settings = settingsOf(1, { limits: { slotsInFlightMax } });
@@ -93,7 +93,7 @@ test(
 
 test(
   'catch-up sends one request at a time, waits before retrying, and tries every source',
-  () => {
+  async () => {
     const [retryMs, graceMs] = [200, 25];
     const sources = [2, 3, 4];
     const steps = fc.array(
@@ -110,7 +110,7 @@ test(
       }),
       { maxLength: 80, size: 'max' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const catchUp = new CatchUpScheduler(retryMs);
         let neededSlot = 1;
@@ -159,10 +159,10 @@ test(
 
 test(
   'memberOf matches only if both the replica ID and the store match',
-  () => {
+  async () => {
     const ids = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 6 });
     const id = fc.integer({ min: 1, max: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(ids, id, id, (memberIds, queriedId, storeOwner) => {
         const members = memberIds.map((memberId) => member(memberId));
         const match = memberOf(group(0, { members }), queriedId, member(storeOwner).store);

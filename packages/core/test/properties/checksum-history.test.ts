@@ -49,12 +49,12 @@ function modelOf(pair: readonly Replica[], fault: Fault): Comparison | undefined
   };
 }
 
-test('reports the first shared slot at or after a fault, and nothing else', () => {
+test('reports the first shared slot at or after a fault, and nothing else', async () => {
   const faults = fc.record({ slot: slots, subject: fc.constantFrom('values', 'outcomes') });
   const property = fc.property(replicas, replicas, faults, (a, b, fault) => {
     const [faulty, correct] = [historyOf(a, fault), historyOf(b)];
     const expected = modelOf([a, b], fault);
     expect([faulty.compare(correct), correct.compare(faulty)]).toEqual([expected, expected]);
   });
-  fc.assert(property, propertyRuns(1, 300));
+  await fc.assert(property, propertyRuns(1, 300));
 });

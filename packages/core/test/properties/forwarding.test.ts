@@ -131,8 +131,8 @@ class ForwardingFixture {
 
 test(
   'the leader receives each command at most once, and in order within a ballot',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, (history) => {
         const fixture = new ForwardingFixture();
         for (const action of history) fixture.run(action);

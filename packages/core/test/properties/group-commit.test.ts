@@ -164,8 +164,8 @@ const failure = new RslError('RSL_STORAGE_FAILED', 'injected disk failure');
 
 test(
   'sends messages in order, and only once their write and all earlier writes are durable',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, fc.constantFrom(1, 1_500, 1e6), (sequence, logQueueBytesMax) => {
         const tester = new GroupCommitTester(logQueueBytesMax);
         for (const action of sequence) tester.run(action);

@@ -69,8 +69,8 @@ class Model {
 
 test(
   'dispatches a slot once it is learned, or its vote’s own leader announces it as decided',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, (sequence) => {
         const executor = new Executor(group(3), 0);
         const learner = new Learner(executor, new Map(), 1e6);

@@ -140,10 +140,10 @@ class LeaseFixture {
 
 test(
   'no quorum can promise another candidate while the leader holds its lease',
-  () => {
+  async () => {
     let heldCount = 0;
     const rates = fc.array(rate, { minLength: 5, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(rates, actions, (clockRates, sequence) => {
         const fixture = new LeaseFixture(clockRates);
         for (const action of sequence) fixture.run(action);

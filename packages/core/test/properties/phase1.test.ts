@@ -131,9 +131,9 @@ function expectedAdoption(
 
 test(
   'adopts exactly what a quorum of complete promises allows, in any order of arrival',
-  () => {
+  async () => {
     const counts = { attempts: 0, nonEmpty: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         acceptors,
         arrivals,

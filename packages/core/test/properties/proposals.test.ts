@@ -250,8 +250,8 @@ const abortOutcomeOf = ({ state }: Command): string =>
 
 test(
   'the queue behaves like a list of commands and reports each outcome exactly once',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, (history) => {
         const tester = new QueueTester();
         for (const action of history) tester.run(action);

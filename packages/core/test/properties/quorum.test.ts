@@ -24,7 +24,7 @@ const majorityOf = (count: number): number => Math.ceil((count + 1) / 2);
 
 test(
   'a quorum is a majority of distinct voters, regardless of observers and non-members',
-  () => {
+  async () => {
     const memberships = fc
       .tuple(fc.integer({ min: 1, max: 7 }), fc.nat({ max: 3 }))
       .map(([voters, observers]) => {
@@ -35,7 +35,7 @@ test(
       });
     const ids = fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 });
     const reached = fc.array(fc.nat({ max: 9 }), { minLength: 12, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(memberships, ids, reached, ({ voters, membership }, senders, through) => {
         const quorum = new Quorum(membership);
         const distinct = [...new Set(senders)].filter((id) => id <= voters);
@@ -127,7 +127,7 @@ class LeaderFixture {
 
 test(
   'a slot is decided once a majority has acknowledged it, despite duplicates and reordering',
-  () => {
+  async () => {
     const steps = fc.array(
       fc.option(fc.record({ from: fc.integer({ min: 1, max: 5 }), through: fc.nat({ max: 20 }) }), {
         nil: undefined,
@@ -135,7 +135,7 @@ test(
       }),
       { maxLength: 60, size: 'max' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(3, 4, 5), steps, (members, sequence) => {
         const fixture = new LeaderFixture(members);
         for (const step of sequence) {
@@ -154,7 +154,7 @@ test(
 
 test(
   'ignores a 2b for another ballot',
-  () => {
+  async () => {
     const votes = fc.array(
       fc.record({
         from: fc.integer({ min: 1, max: 3 }),
@@ -163,7 +163,7 @@ test(
       }),
       { maxLength: 20 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(votes, (sequence) => {
         const fixture = new LeaderFixture(3);
         fixture.propose();

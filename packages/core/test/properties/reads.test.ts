@@ -36,8 +36,8 @@ const leaderActions = fc.array(
 
 test(
   'a read is confirmed only by a quorum of replies to a heartbeat sent after it arrived',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(leaderActions, (sequence) => {
         const reads = new LeaderReads(1, new Quorum(group(members)), 0);
         /** For each read, the round of the last heartbeat sent before it arrived. */
@@ -199,8 +199,8 @@ class PendingReadsTester {
 
 test(
   'a read is served only at a slot returned for a request sent after the read arrived',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, (sequence) => {
         const tester = new PendingReadsTester();
         for (const action of sequence) tester.run(action);

@@ -82,9 +82,9 @@ function expectRecovery({ cluster, runner }: ReturnType<typeof runActions>): voi
 
 test(
   'three replicas never disagree, and make progress once the faults end',
-  () => {
+  async () => {
     const profile: ActionProfile = { voters: 3, actions: 150 };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) =>
         expectRecovery(runActions(profile, actions)),
       ),
@@ -96,9 +96,9 @@ test(
 
 test(
   'five replicas never disagree, and make progress once the faults end',
-  () => {
+  async () => {
     const profile: ActionProfile = { voters: 5, actions: 200 };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) =>
         expectRecovery(runActions(profile, actions)),
       ),
@@ -110,9 +110,9 @@ test(
 
 test(
   'dueling proposers never disagree',
-  () => {
+  async () => {
     const profile: ActionProfile = { voters: 3, actions: 250, duels: true };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) =>
         expectRecovery(runActions(profile, actions)),
       ),
@@ -124,11 +124,11 @@ test(
 
 test(
   'replicas with leases never disagree or serve a stale read, and make progress',
-  () => {
+  async () => {
     // All replicas share one clock here. leases.test.ts covers clock drift.
     const profile: ActionProfile = { voters: 3, actions: 250, duels: true };
     const withLease = { ...smallLimits, lease: { durationMs: 250, drift: 0.001 } };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) =>
         expectRecovery(runActions(profile, actions, withLease)),
       ),
@@ -140,9 +140,9 @@ test(
 
 test(
   'unreadable votes on one replica affect neither safety nor progress',
-  () => {
+  async () => {
     const profile: ActionProfile = { voters: 3, actions: 150, losesVotesOf: 2 };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) =>
         expectRecovery(runActions(profile, actions)),
       ),
@@ -154,10 +154,10 @@ test(
 
 test(
   'replicas that truncate their logs never disagree',
-  () => {
+  async () => {
     // Progress is not checked, because a replica that lacks truncated slots needs a snapshot.
     const profile: ActionProfile = { voters: 3, actions: 150, truncates: true };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) => {
         const { cluster, runner } = runActions(profile, actions);
         withTrace(cluster, () => runWithoutFaults(cluster, runner, 3_000, () => false));
@@ -170,9 +170,9 @@ test(
 
 test(
   'no replica executes anything after a stop',
-  () => {
+  async () => {
     const profile: ActionProfile = { voters: 3, actions: 150, stops: true };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryActions(profile), (actions) => {
         const { cluster, runner } = runActions(profile, actions);
         withTrace(cluster, () => {

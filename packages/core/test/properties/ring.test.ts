@@ -32,8 +32,8 @@ const startPositions = fc.constantFrom(0, 2 ** 31 - 4_096, 2 ** 32 - 4_096);
 
 test(
   'the ring is a lossless FIFO queue that wakes a sleeping reader',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions, startPositions, (sequence, startPosition) => {
         const memory = allocateRing(4_096);
         new Int32Array(memory).fill(startPosition, 0, 2);

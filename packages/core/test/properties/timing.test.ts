@@ -47,8 +47,8 @@ const timeouts: Readonly<Record<EventKind, readonly [msMin: number, msMax: numbe
 
 test(
   'election timeouts stay within bounds, and pre-votes are granted only without a leader',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(events, fc.nat({ max: 10_000 }), (sequence, seed) => {
         let nowMs = 5_000;
         const quorum = new Quorum(group(5));
@@ -122,9 +122,9 @@ const steps = fc.array(
 
 test(
   'a follower’s watermark never decreases, and unacknowledged slots are resent within 2 s',
-  () => {
+  async () => {
     const [base, resendMsMin, resendMsMax] = [4, 200, 2_000];
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const progress = new FollowerProgress(2, base, resendMsMin);
         progress.onHeartbeatReply();

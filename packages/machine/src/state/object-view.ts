@@ -154,7 +154,9 @@ export class ObjectView extends ProxyView {
       });
     } else {
       setProperty(data, key, item);
-      owner.undoSteps.push(() => void delete data[key]);
+      owner.undoSteps.push(() => {
+        delete data[key];
+      });
     }
     if (old === deleted && (exists || this.lateKeys !== undefined)) this.addLateKey(data, key);
     owner.onRemoved(old);

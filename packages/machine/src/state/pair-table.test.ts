@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PairTable } from './pair-table.ts';
 
-test('has the pairs that were added and not deleted, while it grows and shrinks', () => {
+test('has the pairs that were added and not deleted, while it grows and shrinks', async () => {
   // These keys collide, and their searches wrap around the end of the table.
   const keys = [0, 1, 2, -1, -2, 64, 65, 2 ** 31 - 1, -(2 ** 31)];
   const pair = fc.tuple(fc.constantFrom(...keys), fc.integer({ min: 1, max: 12 }));
@@ -22,5 +22,5 @@ test('has the pairs that were added and not deleted, while it grows and shrinks'
       expect(table.has(key)).toBe(values.size > 0);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

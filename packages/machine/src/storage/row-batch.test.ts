@@ -32,7 +32,7 @@ test('rows have the bytes of single items at each limit of the encoding', () => 
   for (const length of [0, 11, 12, 127, 128, 255, 256, 2000]) checkRows([Array(length).fill(1n)]);
 });
 
-test('generated rows have the bytes of single items', () => {
+test('generated rows have the bytes of single items', async () => {
   const cell = fc.oneof(
     fc.constant(null),
     fc.double({ noNaN: true }).filter((value) => !Object.is(value, -0)),
@@ -42,7 +42,7 @@ test('generated rows have the bytes of single items', () => {
     fc.string({ unit: fc.constantFrom(...Array.from('a\0\x7f')) }),
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
   );
-  fc.assert(fc.property(fc.array(fc.array(cell), { minLength: 1 }), checkRows));
+  await fc.assert(fc.property(fc.array(fc.array(cell), { minLength: 1 }), checkRows));
 });
 
 test('a refused row leaves the batch unchanged', () => {

@@ -4,12 +4,12 @@ import { unpack } from 'msgpackr/unpack';
 import { expect, test } from 'vitest';
 import { bytesMaxOfToken, endOfScalar, isSingleToken, packTokens, unpackTokens } from './tokens.ts';
 
-test('a token is restored exactly, and takes no more bytes than estimated', () => {
+test('a token is restored exactly, and takes no more bytes than estimated', async () => {
   const text = fc.oneof(fc.string(), fc.constantFrom('a', 'é', 'a€', '😀', 'a\ufeff'));
   const string = fc.tuple(text, fc.nat(70)).map(([part, count]) => part.repeat(count));
   const numbers = [fc.integer({ min: -300, max: 300 }), fc.integer(), fc.double(), fc.bigInt()];
   const scalar = fc.oneof<fc.Arbitrary<unknown>[]>(string, ...numbers, fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(scalar.filter(isSingleToken), fc.uint8Array()), (token) => {
       const bytes = packTokens([token]);
       expect(unpackTokens(bytes, 0, bytes.length)).toStrictEqual([token]);
@@ -19,9 +19,9 @@ test('a token is restored exactly, and takes no more bytes than estimated', () =
   );
 });
 
-test('every type of number is decoded as by msgpackr', () => {
+test('every type of number is decoded as by msgpackr', async () => {
   const payload = fc.uint8Array({ minLength: 8, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0xca, max: 0xd3 }), payload, (type, rest) => {
       const bytes = Uint8Array.of(0x91, type, ...rest);
       const end = endOfScalar(bytes, 1);

@@ -33,14 +33,13 @@ export const tags = {
 } as const;
 
 const byteOrderMark = 0xfeff;
-const { isWellFormed } = String.prototype;
 
 /**
  * True if a token preserves the string exactly. UTF-8 cannot encode lone surrogates, and
  * TextDecoder drops a leading byte order mark.
  */
 export const isEncodedLosslessly = (text: string): boolean =>
-  isWellFormed.call(text) && (text.length === 0 || text.charCodeAt(0) !== byteOrderMark);
+  text.isWellFormed() && (text.length === 0 || text.charCodeAt(0) !== byteOrderMark);
 
 /** True if `value` is encoded as itself, without a tag. */
 export function isSingleToken(value: unknown): boolean {

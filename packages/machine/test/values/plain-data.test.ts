@@ -20,9 +20,9 @@ const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
   ),
 }));
 
-test.each(['args', 'result'] as const)('%s gets the tokens of the general writer', (name) => {
+test.each(['args', 'result'] as const)('%s gets the tokens of the general writer', async (name) => {
   let plainCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(tree, (value) => {
       if (plainTokensOf(0, value, name === 'args') !== undefined) plainCount += 1;
       expect(tokensOf(0, value, name)).toStrictEqual(writeValue([0], value, name));
@@ -38,8 +38,8 @@ test('a Proxy may encode another value while it is read', () => {
   expect(tokens).toEqual(writeValue([0], { a: { b: 1 } }, 'args'));
 });
 
-test('a primitive survives the fast path and MessagePack', () => {
-  fc.assert(
+test('a primitive survives the fast path and MessagePack', async () => {
+  await fc.assert(
     fc.property(primitive, (value) => {
       const bytes = packTokens(tokensOf(0, value, 'result'));
       expect(readValue(unpackTokens(bytes, 0, bytes.length), 1)).toBe(value);
@@ -62,14 +62,14 @@ test.each([
   expect(plainTokensOf('name', [object], /* isArgument */ true)).toBeUndefined();
 });
 
-test('tokens are read as plain data only if the general reader gives the same value', () => {
+test('tokens are read as plain data only if the general reader gives the same value', async () => {
   const item = fc.oneof(
     key,
     fc.constantFrom(-1, 1.5, NaN, null, new Uint8Array(1)),
     fc.nat(tags.object),
   );
   let plainCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       tree,
       fc.nat(),

@@ -29,7 +29,9 @@ function spawnNode(group: TestGroup, id: number, ids: readonly number[]) {
     child.kill('SIGKILL');
     return exited;
   };
-  onTestFinished(async () => void (await kill()));
+  onTestFinished(async () => {
+    await kill();
+  });
   async function ask(instruction: string): Promise<unknown> {
     child.stdin.write(`${instruction}\n`);
     const { done, value } = await lines.next();

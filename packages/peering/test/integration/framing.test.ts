@@ -122,7 +122,7 @@ test('skips a rejected large frame without buffering it, however the stream is s
   }
 });
 
-test('round-trips frames regardless of how they are split into parts and chunks', () => {
+test('round-trips frames regardless of how they are split into parts and chunks', async () => {
   const part = fc.oneof(
     { weight: 8, arbitrary: fc.uint8Array({ maxLength: 200 }) },
     { weight: 1, arbitrary: fc.nat(3 * zeroCopyBytesMin).map((n) => new Uint8Array(n).fill(n)) },
@@ -134,7 +134,7 @@ test('round-trips frames regardless of how they are split into parts and chunks'
     fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 100_000 })),
     { minLength: Infinity },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 20 }), sizes, (sent, chunkSizes) => {
       const wire = encodeWith((queue) => {
         for (const parts of sent) queue.pushFrame(1, parts, Buffer.concat(parts).length);
@@ -244,11 +244,11 @@ test('copies small frames into one slab and does not copy large parts', () => {
   expect(chunks[1]?.bytes).toBe(large);
 });
 
-test('takeFrames returns whole frames of about the requested size', () => {
+test('takeFrames returns whole frames of about the requested size', async () => {
   // With a partial frame, another channel's data could be written into the middle of it.
   const sizes = [1, 100, 5_000, 15_000, zeroCopyBytesMin, 40_000, 200_000];
   const frame = fc.array(fc.constantFrom(...sizes), { minLength: 1, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, targetBytes) => {
       const queue = new ChunkQueue(new SlabPool());
       for (const parts of sent) {

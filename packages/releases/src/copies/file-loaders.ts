@@ -6,8 +6,8 @@
 
 /** esbuild puts these first. It numbers their parameters if the code uses the same names. */
 const esbuildHelpers = [
-  /var __commonJS=\(\w+,\w+\)=>function __require\d*\(\)\{return [^;]+\};/,
-  /var __esm=\(\w+,\w+\)=>function __init\d*\(\)\{return [^;]+\};/,
+  /var __commonJS=\(\w+,\w+\)=>function __require\d*\(\)\{try\{[^;]+\};/,
+  /var __esm=\(\w+,\w+,\w+\)=>function __init\d*\(\)\{if[^;]+;try\{[^;]+\};/,
 ];
 
 /** Spaces keep the columns that the source map has. */

@@ -178,17 +178,18 @@ export class DivergenceFaults {
     const origin = this.#random.pick(running);
     const ids = victims.map(({ id }) => id);
     const command = encodeInstruction({ kind, victims: ids, origin: origin.id });
-    this.#options.runWorkload(origin, async (turn) => void (await turn.propose(command)));
+    this.#options.runWorkload(origin, async (turn) => {
+      await turn.propose(command);
+    });
   }
 
   /** Crashes the victims and alters a decided value in their logs, keeping its checksum valid. */
   async #changeDecidedValue(victims: readonly SimProcess[]): Promise<void> {
     const { checkers, faultContext, runUntil, runWorkload } = this.#options;
     const command = encodeInstruction({ kind: 'value', copy: 0 });
-    runWorkload(
-      this.#random.pick(this.#members),
-      async (turn) => void (await turn.propose(command)),
-    );
+    runWorkload(this.#random.pick(this.#members), async (turn) => {
+      await turn.propose(command);
+    });
     await runUntil('a decision', () => victims.every((v) => findDecided(v.log, command)), 1_000);
     for (const victim of victims) {
       const downMs = 20;

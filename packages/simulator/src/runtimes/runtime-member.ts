@@ -120,7 +120,9 @@ export class RuntimeMember {
     const { address, dependentSlots, id } = this;
     const { node, onEffect, peers } = this.#options;
     const machine = defineLedger(this.runtime, (slot) => dependentSlots.add(slot));
-    const announce = (head: Head): void => void (running.isKilled || onEffect(this, head));
+    const announce = (head: Head): void => {
+      if (!running.isKilled) onEffect(this, head);
+    };
     return {
       running,
       address,

@@ -111,7 +111,9 @@ test('remote clients send the commands of `remoteWorkload`, and accept rejection
     ...shortRun,
     faults: 'none',
     stateMachine: () => machine.create(),
-    workload: async (turn) => void (await turn.propose(commandOf('local'))),
+    workload: async (turn) => {
+      await turn.propose(commandOf('local'));
+    },
     remoteWorkload: { command: () => commandOf('remote') },
   }).run();
   expect(senders).toEqual(new Set(['local', 'remote']));

@@ -131,7 +131,7 @@ describe('staggering', () => {
   const everySlots = fc.integer({ min: 9, max: 200 });
   const everyBytes = fc.integer({ min: 200, max: 2_000 });
 
-  test('no two members save at the same slot, and none waits longer than one interval', () => {
+  test('no two members save at the same slot, and none waits longer than one interval', async () => {
     const check = (count: number, interval: number): void => {
       const savesByMember = Array.from({ length: count }, (_, index) => {
         const policy = createPolicy({ everySlots: interval });
@@ -145,10 +145,10 @@ describe('staggering', () => {
         expect(Math.max(...gaps)).toBeLessThanOrEqual(interval);
       }
     };
-    fc.assert(fc.property(members, everySlots, check));
+    await fc.assert(fc.property(members, everySlots, check));
   });
 
-  test('saves by byte count are staggered too, starting with the first', () => {
+  test('saves by byte count are staggered too, starting with the first', async () => {
     const check = (count: number, interval: number): void => {
       const savesByMember = Array.from({ length: count }, (_, index) => {
         const policy = createPolicy({ everyBytes: interval });
@@ -162,7 +162,7 @@ describe('staggering', () => {
         expect(Math.max(0, ...gaps)).toBeLessThanOrEqual(interval);
       }
     };
-    fc.assert(fc.property(members, everyBytes, check));
+    await fc.assert(fc.property(members, everyBytes, check));
   });
 });
 

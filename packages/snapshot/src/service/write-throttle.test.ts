@@ -19,7 +19,7 @@ test('waits in proportion to the bytes written', () => {
   expect(throttle.waitMs(180)).toBe(0);
 });
 
-test('a writer stays within the rate over any interval, and cannot burst after a delay', () => {
+test('a writer stays within the rate over any interval, and cannot burst after a delay', async () => {
   const step = fc.record({
     bytes: fc.integer({ min: 1, max: 5_000 }),
     lateMs: fc.integer({ min: 0, max: 300 }),
@@ -43,7 +43,7 @@ test('a writer stays within the rate over any interval, and cannot burst after a
     }
   };
   const rate = fc.integer({ min: 100, max: 1_000_000 });
-  fc.assert(fc.property(rate, fc.array(step, { maxLength: 20 }), check));
+  await fc.assert(fc.property(rate, fc.array(step, { maxLength: 20 }), check));
 });
 
 test('a saturating writer achieves the configured rate', () => {

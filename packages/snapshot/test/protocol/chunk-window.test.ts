@@ -88,7 +88,7 @@ test.runIf(CONTRACTS)('an impossible offset from the store violates a contract',
   expect(() => new ChunkWindow(10, 11, sizes)).toThrow('fetch-1');
 });
 
-test('drains every byte exactly once and stays within the window, for any arrivals', () => {
+test('drains every byte exactly once and stays within the window, for any arrivals', async () => {
   const arrivals = fc.array(fc.tuple(fc.nat(), fc.nat(120), fc.boolean()), { maxLength: 200 });
   const property = fc.property(
     fc.nat(2_000),
@@ -120,5 +120,5 @@ test('drains every byte exactly once and stays within the window, for any arriva
       expect(drained).toEqual([...content]);
     },
   );
-  fc.assert(property, propertyRuns(20266, 200));
+  await fc.assert(property, propertyRuns(20266, 200));
 });

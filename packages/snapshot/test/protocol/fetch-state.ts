@@ -8,7 +8,7 @@ const fetchers = new WeakMap<SnapshotProtocol, SnapshotFetcher>();
 export function fetchStateOf(wrapper: SnapshotProtocol): SnapshotFetcher['state'] | undefined {
   if (!fetchers.has(wrapper)) {
     const spy = vi.spyOn(SnapshotFetcher.prototype, 'isInstalling', 'get');
-    void wrapper.view; // Asks the fetcher, which the spy records.
+    Reflect.get(wrapper, 'view'); // Asks the fetcher, which the spy records.
     fetchers.set(wrapper, spy.mock.contexts[0] as SnapshotFetcher);
     spy.mockRestore();
   }

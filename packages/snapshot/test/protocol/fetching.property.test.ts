@@ -186,7 +186,7 @@ function createCluster(seed: number): TestCluster {
 
 test(
   'under any faults, a fetch completes intact, in bounded memory, without needless restarts',
-  () => {
+  async () => {
     const actionLists = fc.array(actionArbitrary, { maxLength: 40 });
     const property = fc.property(fc.nat(), actionLists, (seed, actions) => {
       const cluster = createCluster(seed);
@@ -214,7 +214,7 @@ test(
       const commits = lagging.service.requests.filter(({ kind }) => kind === 'commit');
       assert.equal(lagging.service.committed.length, commits.length);
     });
-    fc.assert(property, propertyRuns(20261, 60));
+    await fc.assert(property, propertyRuns(20261, 60));
   },
   propertyTimeoutMs,
 );

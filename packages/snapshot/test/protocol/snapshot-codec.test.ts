@@ -72,8 +72,8 @@ function buildFrame(kind: number, write: (out: FrameWriter) => void): Uint8Array
 
 const read = (bytes: Uint8Array): unknown => snapshotCodec.read(readFrame(bytes));
 
-test('every message survives a round trip', () => {
-  fc.assert(
+test('every message survives a round trip', async () => {
+  await fc.assert(
     fc.property(messageArbitrary, (message) => {
       expect(roundTrip(message)).toEqual(message);
     }),
@@ -81,14 +81,14 @@ test('every message survives a round trip', () => {
   );
 });
 
-test('flipping any bit causes a frame error', () => {
+test('flipping any bit causes a frame error', async () => {
   const property = fc.property(messageArbitrary, fc.nat(), (message, position) => {
     const bytes = frameOf(message);
     const bit = position % (bytes.length * 8);
     bytes[bit >> 3] = (bytes[bit >> 3] as number) ^ (1 << (bit & 7));
     expect(() => read(bytes)).toThrow(invalidFrame);
   });
-  fc.assert(property, propertyRuns(20264, 500));
+  await fc.assert(property, propertyRuns(20264, 500));
 });
 
 test('an unknown message kind decodes to undefined', () => {

@@ -78,7 +78,7 @@ test('does not truncate unexecuted slots for a snapshot that was copied but not 
   expect(computeTruncationPoint(retention({ executedThrough: 700 }), options())).toBe(701);
 });
 
-test('never truncates past the newest snapshot, or retains over retainSlotsMax below it', () => {
+test('never truncates past the newest snapshot, or retains over retainSlotsMax below it', async () => {
   const slot = fc.nat(100_000);
   const inputs = fc.record({
     snapshots: fc.uniqueArray(slot, { minLength: 1, maxLength: 5 }),
@@ -102,7 +102,7 @@ test('never truncates past the newest snapshot, or retains over retainSlotsMax b
       expect(newest + 1 - before).toBeLessThanOrEqual(retainSlotsMax);
     }
   });
-  fc.assert(property, propertyRuns(20262, 500));
+  await fc.assert(property, propertyRuns(20262, 500));
 });
 
 test('the size index is accurate to within a few sampling intervals', () => {

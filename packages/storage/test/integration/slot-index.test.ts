@@ -74,8 +74,8 @@ function checkAgainstModel(operations: readonly Step[]): void {
   for (let n = 0; n <= 61; n++) expect(index.find(n)).toEqual(model.get(n));
 }
 
-test('matches a Map after any sequence of puts, truncations and dropped votes', () => {
-  fc.assert(fc.property(steps, checkAgainstModel), { numRuns: 300 });
+test('matches a Map after any sequence of puts, truncations and dropped votes', async () => {
+  await fc.assert(fc.property(steps, checkAgainstModel), { numRuns: 300 });
 });
 
 test('retains only the live entries of a sliding window of slots', () => {

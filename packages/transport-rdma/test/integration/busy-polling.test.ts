@@ -44,7 +44,9 @@ async function measureWakeUps(spinMicroseconds: number): Promise<number> {
     endpoints.push(
       transport.open(local, {
         frame: ({ id: from }) => sendNext(from),
-        peer: (peer, up) => void (up && id === 1 && sendNext(peer.id)),
+        peer: (peer, up) => {
+          if (up && id === 1) sendNext(peer.id);
+        },
         drain: () => {},
       }),
     );

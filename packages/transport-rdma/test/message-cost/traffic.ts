@@ -38,7 +38,9 @@ const endpoint: Endpoint = transport.open(
       arrived += 1;
       if (arrived % burst === 0) onBurstReceived();
     },
-    peer: (_, isUp) => void (isUp && isMainThread && runRounds()),
+    peer: (_, isUp) => {
+      if (isUp && isMainThread) runRounds();
+    },
     drain: () => {},
   },
 );

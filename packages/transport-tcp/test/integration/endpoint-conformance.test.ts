@@ -32,7 +32,9 @@ describe.each(modes)('clients, %s', (mode) => {
           return {
             address: listener.address,
             serve: (accept) => listener.serve(accept),
-            close: async () => void (await Promise.all([listener.close(), transport.close()])),
+            close: async () => {
+              await Promise.all([listener.close(), transport.close()]);
+            },
           };
         },
         connector: tcpConnector(withInternalOptions(limits)),

@@ -67,14 +67,14 @@ test('control messages match the golden bytes', () => {
   expect(decodeRefusalCode(messages[2]?.[2] ?? golden)).toBe(3);
 });
 
-test('round-trips any join', () => {
+test('round-trips any join', async () => {
   const group = fc
     .string({ minLength: 1, maxLength: 40, unit: 'grapheme' })
     .filter((name) => Buffer.byteLength(name) <= groupNameBytesMax);
   const store = fc.stringMatching(/^[0-9a-f]{16}$/);
   const instance = fc.double({ noNaN: true, noDefaultInfinity: true });
   const id = fc.nat(65_535);
-  fc.assert(
+  await fc.assert(
     fc.property(group, id, id, store, instance, (name, self, targetId, storeId, start) => {
       const identity = { group: name, id: self, store: storeId, instance: start };
       expect(decodeJoin(encodeJoin(identity, targetId))).toEqual({ ...identity, targetId });

@@ -111,7 +111,9 @@ test('groups that share a link see the same connection in their `peer` events', 
   for (const group of ['one', 'two']) {
     for (const [i, transport] of transports.entries()) {
       const local = { group, id: i + 1, store: storeOf(i + 1), instance: 1 };
-      const peer = (): void => void (local.id === 1 && seen.push(endpoint.connectionOf?.(2)));
+      const peer = (): void => {
+        if (local.id === 1) seen.push(endpoint.connectionOf?.(2));
+      };
       const endpoint: Endpoint = transport.open(local, { frame() {}, drain() {}, peer });
       // Only one side dials, so that there is never a second link.
       endpoint.setPeers(local.id === 1 ? members.slice(1) : [{ id: 1, addresses: {} }]);

@@ -54,7 +54,9 @@ describe('clients that are relayed from a shared port', () => {
           return {
             address: listener.address,
             serve: (accept) => listener.serve(accept),
-            close: async () => void (await Promise.all([listener.close(), transport.close()])),
+            close: async () => {
+              await Promise.all([listener.close(), transport.close()]);
+            },
           };
         },
         connector: tcpConnector(withInternalOptions({ ...limits, tls: client })),

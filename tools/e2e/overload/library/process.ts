@@ -49,7 +49,9 @@ async function startShop({ adminPort, ...options }: NodeSettings) {
   });
   createServer(adminHandler(node)).listen(adminPort, '127.0.0.1');
   return Object.assign(new Callers(options.id, [node]), {
-    createGroup: async () => void (await node.createGroup()),
+    createGroup: async () => {
+      await node.createGroup();
+    },
     countCostlyCalls: () => costlyCalls,
     status: () => node.status(),
   });

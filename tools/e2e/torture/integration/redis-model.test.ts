@@ -56,15 +56,15 @@ const validHistoriesOf = (
 
 const validHistories = fc.oneof(validHistoriesOf(listCommands), validHistoriesOf(stringCommands));
 
-test('accepts every history of a correct server', () => {
-  fc.assert(
+test('accepts every history of a correct server', async () => {
+  await fc.assert(
     fc.property(validHistories, (validHistory) => {
       expect(checkLinearizability(redisModel, validHistory).verdict).toBe('linearizable');
     }),
   );
 });
 
-test('reaches the same verdict with and without dead-end pruning', () => {
+test('reaches the same verdict with and without dead-end pruning', async () => {
   let violations = 0;
   const property = fc.property(
     validHistories,
@@ -87,7 +87,7 @@ test('reaches the same verdict with and without dead-end pruning', () => {
       expect(checkLinearizability(redisModel, history).verdict).toBe(expected);
     },
   );
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
   expect(violations).toBeGreaterThan(100);
 });
 

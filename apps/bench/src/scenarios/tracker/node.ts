@@ -8,7 +8,9 @@ export function nodeFunctions({ dataDir, id, members }: MemberSetup) {
   return {
     createGroup: async () => (await node).createGroup(),
     leader: async () => (await node).status().leader,
-    save: async () => void (await (await node).snapshots.saveNow()),
+    save: async () => {
+      await (await node).snapshots.saveNow();
+    },
     boardEvaluations: async () =>
       (await node).queries.boardEvaluations(undefined, { consistency: 'local' }),
   };

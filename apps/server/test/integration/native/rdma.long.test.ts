@@ -36,7 +36,9 @@ async function startWithScheme(
 /** Makes the processes that this test starts load the fake verbs libraries. */
 function useFakeVerbs(): void {
   process.env['LD_LIBRARY_PATH'] = buildFakeVerbs();
-  onTestFinished(() => void delete process.env['LD_LIBRARY_PATH']);
+  onTestFinished(() => {
+    delete process.env['LD_LIBRARY_PATH'];
+  });
 }
 
 test('a server with the RDMA transport creates its group and serves clients', async () => {

@@ -99,14 +99,14 @@ class CheckedWriter {
 
 test(
   'replies are encoded correctly, and are never overwritten once taken',
-  () => {
+  async () => {
     const step = fc.record({
       writer: fc.nat({ max: 2 }),
       part: fc.option(part, { freq: 8, nil: undefined }),
       version: fc.constantFrom(2 as const, 3 as const),
     });
     const outcomes = { checked: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const slab = new Slab();
         const writers = [new CheckedWriter(slab), new CheckedWriter(slab), new CheckedWriter(slab)];
@@ -153,8 +153,8 @@ function write(sink: ReplySink, reply: RespValue): void {
 
 test(
   'any reply round-trips through a client, in both RESP versions',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(
         fc.array(value, { maxLength: 5 }),
         fc.constantFrom(2 as const, 3 as const),

@@ -98,10 +98,10 @@ function wordsOf({ args, nameStart, nameEnd }: RequestParser): string[] {
 
 test(
   'agrees with the reference parser, however the input is split or mutated',
-  () => {
+  async () => {
     const ends: Record<EndState, number> = { done: 0, incomplete: 0, error: 0, unspecified: 0 };
     const mutationList = fc.oneof(fc.constant([]), fc.array(mutation, { maxLength: 3 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         stream,
         mutationList,
@@ -130,10 +130,10 @@ test(
 
 test(
   'parses arbitrary bytes into commands or a protocol error, in bounded memory',
-  () => {
+  async () => {
     const bytes = fc.string({ unit: byte, maxLength: 2_000, size: 'max' });
     const digits = fc.string({ unit: fc.constantFrom('*', '$', '1', '\r', '\n', '-', '0') });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(bytes, digits), sizes, (text, chunkSizes) => {
         assert.deepEqual(parseInChunks(text, []), parseInChunks(text, chunkSizes));
       }),

@@ -188,7 +188,9 @@ const scenario = fc.record({
   isSaving: fc.boolean(),
 });
 
-test('a stop at any point, for any limit, leaves no trace', { timeout: propertyTimeoutMs }, () => {
+test('a stop at any point, for any limit, leaves no trace', {
+  timeout: propertyTimeoutMs,
+}, async () => {
   Object.assign(workLimits, { replyBytesMax: 500_000 });
   Object.assign(stateLimits, { itemsMax: 5_000, keysMax: 200 });
   const fullSteps = scriptWorkLimits.stepsMax;
@@ -228,10 +230,10 @@ test('a stop at any point, for any limit, leaves no trace', { timeout: propertyT
     expect(actual).toEqual(expected);
     if (save !== undefined) expect(digestOf(save)).toBe(before);
   });
-  fc.assert(property, runParameters(/* seed */ 1, /* count */ 100));
+  await fc.assert(property, runParameters(/* seed */ 1, /* count */ 100));
 });
 
-test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs }, () => {
+test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs }, async () => {
   // The members that SPOP picks depend on the command's position in its bundle.
   const repeatable = commands.map((all) => all.filter(([name]) => name !== 'spop'));
   const property = fc.property(repeatable, (all) => {
@@ -249,7 +251,7 @@ test('a commit has the effects of plain commands', { timeout: propertyTimeoutMs 
     const [saving, idle] = atomic.map(({ machine }) => machine.keyspace.undoLog.retainedBytes);
     expect(saving).toBe(idle);
   });
-  fc.assert(property, runParameters(/* seed */ 2, /* count */ 150));
+  await fc.assert(property, runParameters(/* seed */ 2, /* count */ 150));
 });
 
 test("a script's own error keeps its writes and messages, and its transaction continues", () => {

@@ -3,9 +3,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Deque } from '../../../src/state/deque.ts';
 
-test('behaves like an array under random operations at both ends', () => {
+test('behaves like an array under random operations at both ends', async () => {
   const step = fc.constantFrom('push', 'unshift', 'pop', 'shift');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 300 }), (steps) => {
       const deque = new Deque<string>();
       const array: string[] = [];

@@ -6,12 +6,12 @@ import { KeyIndex } from '../../../src/state/key-index.ts';
 
 const keys = Array.from({ length: 16 }, (_, n) => `key-${n}`);
 
-test('behaves like a Map, including for keys in the overflow map', () => {
+test('behaves like a Map, including for keys in the overflow map', async () => {
   const step = fc.tuple(
     fc.constantFrom('add', 'add', 'replace', 'delete', 'clear'),
     fc.integer({ min: 0, max: 15 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 200 }), (steps) => {
       const index = new KeyIndex(4);
       const map = new Map<string, Entry>();

@@ -4,12 +4,12 @@ import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { List } from '../../../src/state/list.ts';
 
-test('behaves like an array, and changing a copy does not affect the original', () => {
+test('behaves like an array, and changing a copy does not affect the original', async () => {
   const step = fc.tuple(
     fc.constantFrom('push', 'unshift', 'pop', 'shift', 'copy'),
     fc.constantFrom(1, 100, 700, 2_000),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 40 }), (steps) => {
       let list = new List();
       const array: string[] = [];

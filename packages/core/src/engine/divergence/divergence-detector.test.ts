@@ -102,7 +102,7 @@ test('compares a member again after it has restarted', () => {
   expect(detector.check(history(9), three)).toMatchObject({ slot: 5, others: [2] });
 });
 
-test('no order of old, repeated or omitted histories blames a correct replica', () => {
+test('no order of old, repeated or omitted histories blames a correct replica', async () => {
   const slots = fc.nat(300);
   const replies = fc.record({
     id: fc.constantFrom(2, 3),
@@ -123,5 +123,5 @@ test('no order of old, repeated or omitted histories blames a correct replica', 
       expect(divergence?.others ?? [3]).toEqual([3]);
     }
   });
-  fc.assert(property, propertyRuns(1, 200));
+  await fc.assert(property, propertyRuns(1, 200));
 });

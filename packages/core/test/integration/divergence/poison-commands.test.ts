@@ -239,7 +239,7 @@ test('a result may have over 65,535 items, and an argument may be near its limit
   expect(await at(cluster, 1).propose(run(object))).toEqual([object, new Map(entries)]);
 });
 
-test('decoding a command does not depend on the commands before it', () => {
+test('decoding a command does not depend on the commands before it', async () => {
   const decode = (bytes: Uint8Array): unknown => {
     try {
       return codec.decodeCommand?.(bytes);
@@ -257,7 +257,7 @@ test('decoding a command does not depend on the commands before it', () => {
     decode(other);
     expect(decode(command)).toEqual(first);
   });
-  fc.assert(property, propertyRuns(2, 300));
+  await fc.assert(property, propertyRuns(2, 300));
 });
 
 test('refuses an async handler, whose exceptions it could not catch', () => {

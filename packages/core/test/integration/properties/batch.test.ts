@@ -137,8 +137,8 @@ const encodeBatch = (
 
 test(
   'a sealed batch matches the documented format and round-trips',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(batch, (input) => {
         const bytes = encodeBatch(input);
         const expected = input.subBatches.map((s) => ({ ...s, commands: s.commands.map(toHex) }));
@@ -158,7 +158,7 @@ test(
 
 test(
   'a corrupt batch is either rejected or parsed as documented',
-  () => {
+  async () => {
     const mutation = fc.record({
       offset: fc.nat({ max: 10_000 }),
       isWord: fc.boolean(),
@@ -166,7 +166,7 @@ test(
     });
     const arbitraryMutations = fc.array(mutation, { minLength: 1, maxLength: 3 });
     const outcomes = { parsed: 0, rejected: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(batch, arbitraryMutations, fc.nat({ max: 9 }), (input, mutations, truncation) => {
         let bytes = encodeBatch(input);
         for (const { offset, isWord, word } of mutations) {

@@ -39,8 +39,8 @@ function decode(frame: Uint8Array): Message | 'rejected' | 'not a Paxos message'
 
 test(
   'every message is encoded as documented and round-trips',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(message, (input) => {
         const frame = encodeReferenceFrame(input, envelope);
         expect(frame.equals(frameOf(input))).toBe(true);
@@ -100,9 +100,9 @@ function withLengths(frame: Uint8Array, headGrowth: number): Uint8Array {
 
 test(
   'a mutated frame either throws RSL_FRAME_INVALID or decodes to a message that fits in the frame',
-  () => {
+  async () => {
     const outcomes = { message: 0, rejected: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         message,
         fc.array(arbitraryMutation, { minLength: 1, maxLength: 3 }),
@@ -141,9 +141,9 @@ function minEncodedBytes(input: Message): number {
 
 test(
   'random bytes with a valid checksum are either rejected or decode to a message',
-  () => {
+  async () => {
     const codes = fc.constantFrom(...Object.values(messageKinds));
-    fc.assert(
+    await fc.assert(
       fc.property(codes, fc.uint8Array({ maxLength: 120 }), ([channel, kind], fields) => {
         const frame = Buffer.concat([
           Buffer.from([0x52, 1, channel, kind]),
@@ -162,9 +162,9 @@ test(
 
 test(
   'a huge length field never causes an allocation beyond the maximum frame size',
-  () => {
+  async () => {
     const bytesMax = 4 * 1024 * 1024;
-    fc.assert(
+    await fc.assert(
       fc.property(message, (input) => {
         const frame = frameOf(input);
         const before = process.memoryUsage();
@@ -188,8 +188,8 @@ const decodeStatus = (frame: Uint8Array): EngineMessage | undefined =>
 
 test(
   'a status message round-trips, even if a later version has appended fields',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(statusMessage, fc.uint8Array({ maxLength: 20 }), (input, appended) => {
         const frame = Buffer.from(frameOfEngineMessage(input));
         const extended = withLengths(Buffer.concat([frame, appended]), appended.length);
@@ -206,10 +206,10 @@ test(
 
 test(
   'a mutated status message either throws RSL_FRAME_INVALID or decodes',
-  () => {
+  async () => {
     const mutations = fc.array(arbitraryMutation, { minLength: 1, maxLength: 3 });
     const outcomes = new Set<unknown>();
-    fc.assert(
+    await fc.assert(
       fc.property(statusMessage, mutations, (input, changes) => {
         const before = frameOfEngineMessage(input);
         const frame = changes.reduce(mutate, Uint8Array.from(before));
@@ -222,8 +222,8 @@ test(
   propertyTimeoutMs,
 );
 
-test('a request or reply for a confirmation round-trips', () => {
-  fc.assert(
+test('a request or reply for a confirmation round-trips', async () => {
+  await fc.assert(
     fc.property(confirmMessage, (input) => {
       const frame = Buffer.from(frameOfEngineMessage(input));
       expect(frame.equals(frameOfEngineMessage(decodeStatus(frame) as EngineMessage))).toBe(true);

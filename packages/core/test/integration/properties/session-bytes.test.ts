@@ -83,14 +83,14 @@ function checkRoundTrip(bytes: Uint8Array, reencode: (bytes: Uint8Array) => Uint
 
 test(
   'a corrupt session table either throws RSL_FRAME_INVALID or re-encodes to the same bytes',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(encodedTable, arbitraryEdits, fc.nat({ max: 30 }), (bytes, edits, truncation) => {
         checkRoundTrip(corrupt(bytes, edits, truncation), (b) => encodeSessions(decodeSessions(b)));
       }),
       propertyRuns(913, 2_000),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         bytes[0] = 1;
         checkRoundTrip(bytes, (b) => encodeSessions(decodeSessions(b)));
@@ -112,8 +112,8 @@ const control = fc.oneof(
   fc.record({ kind: literal('keep-alive'), key: sessionKey, acknowledged: u53 }),
 );
 
-test('a session control command round-trips', () => {
-  fc.assert(
+test('a session control command round-trips', async () => {
+  await fc.assert(
     fc.property(control, (command) => {
       expect(decodeControl(encodeControl(command))).toEqual(command);
     }),
@@ -121,9 +121,9 @@ test('a session control command round-trips', () => {
   );
 });
 
-test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes to the same bytes', () => {
+test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes to the same bytes', async () => {
   const counts = { decoded: 0, rejected: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(control, arbitraryEdits, fc.nat({ max: 30 }), (command, edits, truncation) => {
       const bytes = corrupt(encodeControl(command), edits, truncation);
       const isDecoded = checkRoundTrip(bytes, (b) => encodeControl(decodeControl(b)));
@@ -161,10 +161,10 @@ const subBatch = fc
 
 test(
   'sub-batches round-trip, and corrupt ones either throw RSL_FRAME_INVALID or parse completely',
-  () => {
+  async () => {
     const counts = { decoded: 0, rejected: 0 };
     const subBatches = fc.array(subBatch, { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(subBatches, arbitraryEdits, fc.nat({ max: 30 }), (inputs, edits, truncation) => {
         const bytes = Buffer.concat(inputs.map((s) => encodeSubBatch(s, s.commands)));
         const headers = checkSubBatches(bytes);

@@ -231,8 +231,8 @@ const keyOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
 test(
   'the table behaves like the model under any sequence of operations',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions(), (history) => {
         const tester = new TableTester();
         for (const action of history) tester.run(action);
@@ -248,8 +248,8 @@ test(
 
 test(
   'the table still behaves like the model if it is saved and restored at any point',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(actions(weighted(2, fc.record({ kind: literal('save') }))), (history) => {
         const tester = new TableTester();
         for (const action of history) tester.run(action);

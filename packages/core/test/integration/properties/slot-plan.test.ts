@@ -331,8 +331,8 @@ function replay(values: readonly Value[], reflected = 0): TestReplica {
 
 test(
   'each sequence of a session executes at most once, and callers receive the right outcome',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(slotSpecs, (specs) => {
         const history = new History();
         for (const spec of specs) history.run(spec);
@@ -356,8 +356,8 @@ test(
 
 test(
   'a replica that replays the log executes the same commands and has the same sessions',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(slotSpecs, (specs) => {
         const history = new History();
         for (const spec of specs) history.run(spec);
@@ -373,9 +373,9 @@ test(
 
 test(
   'a replica whose state already reflects some slots executes the same commands after them',
-  () => {
+  async () => {
     // It does not know the results of those slots, which must not affect what executes later.
-    fc.assert(
+    await fc.assert(
       fc.property(slotSpecs, fc.nat({ max: 40 }), (specs, reflected) => {
         const history = new History();
         for (const spec of specs) history.run(spec);

@@ -153,7 +153,7 @@ test('a raw command that looks like a control command, a stop or a no-op execute
   await cluster.close();
 });
 
-test('any text survives as the cookie of a membership', () => {
+test('any text survives as the cookie of a membership', async () => {
   const members = [{ id: 1, store: '0123456789abcdef', role: 'voter', addresses: {} }] as const;
   const membership = { group: '0123456789abcdef', number: 1, firstSlot: 1, members, previous: [] };
   const property = fc.property(text, (cookie) => {
@@ -161,7 +161,7 @@ test('any text survives as the cookie of a membership', () => {
     expect(decodeStopValue(stop).cookie).toBe(cookie);
     expect(decodeMembership(encodeMembership({ ...membership, cookie })).cookie).toBe(cookie);
   });
-  fc.assert(property, { examples: oddTexts.map((cookie): [string] => [cookie]) });
+  await fc.assert(property, { examples: oddTexts.map((cookie): [string] => [cookie]) });
 });
 
 test('a handler cannot have a name that the encoding would change', () => {

@@ -61,8 +61,8 @@ function trueMarginOf(facts: GroupFacts): number {
 
 test(
   'canStop and failuresTolerated never overstate what the group survives',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(groups(faultKinds), (facts) => {
         const { failuresTolerated, kind, members, message } = judgeHealth(facts);
         assert.ok(failuresTolerated <= Math.max(0, trueMarginOf(facts)));
@@ -81,8 +81,8 @@ test(
 
 test(
   'the verdict is exact if there is a leader and all links work',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(groups(['observer', 'obstacle', 'vetoed', 'late']), (facts) => {
         fc.pre(facts.leader !== undefined);
         const { failuresTolerated, members } = judgeHealth(facts);

@@ -86,8 +86,14 @@ test.each(Object.entries(items))('undoes a command that reads too many %s', (_, 
     state: (): Items => ({ list: indexes(fits + 1).map(create) }),
     commands: {
       read,
-      readTwice: (state, n: number) => void [read(state, n), read(state, n)],
-      logAndRead: (state, n: number) => void [inspect(state), read(state, n)],
+      readTwice: (state, n: number) => {
+        read(state, n);
+        read(state, n);
+      },
+      logAndRead: (state, n: number) => {
+        inspect(state);
+        read(state, n);
+      },
       copy: ({ list }) => copyOf(list).length,
       copyWrapped: ({ list }) => copyOf({ list }).list.length,
     },

@@ -32,9 +32,9 @@ const similarValues = fc
   .constantFrom(...shapes)
   .chain((shape) => fc.array(fc.tuple(fc.constantFrom('x', 'x', 'x', 'y'), shape)));
 
-test('any list of values is restored exactly, and is no larger than the writer estimates', () => {
+test('any list of values is restored exactly, and is no larger than the writer estimates', async () => {
   let valuesInRuns = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(similarValues), (groups) => {
       const writer = new ValueListWriter(true, bytesMax);
       for (const [label, value] of groups.flat()) {

@@ -10,7 +10,7 @@ function remove(table: Table, key: unknown): void {
   table.completeDeletion(key);
 }
 
-test('keeps the order of a Map, and frees the space of deleted entries', () => {
+test('keeps the order of a Map, and frees the space of deleted entries', async () => {
   const run = fc.tuple(fc.constantFrom('set', 'delete', 'shift'), fc.nat(200), fc.nat(60));
   const property = fc.property(fc.array(run, { maxLength: 60, size: 'max' }), (runs) => {
     const [table, map] = [new Table(2), new Map<unknown, number>()];
@@ -27,7 +27,7 @@ test('keeps the order of a Map, and frees the space of deleted entries', () => {
       expect(table.items.length).toBeLessThan(2 * 3 * 200);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('finds and deletes keys when its index has several maps', () => {

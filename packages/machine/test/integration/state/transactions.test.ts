@@ -15,13 +15,13 @@ test('results, states, saves and watches equal those of untracked code', async (
   await fc.assert(fc.asyncProperty(steps(20), compareWithModel), runParameters(300));
 });
 
-test('a command that writes or returns anything else has another checksum', () => {
+test('a command that writes or returns anything else has another checksum', async () => {
   let differences = 0;
   const property = fc.property(steps(3), code, fc.nat(), byte, (history, original, at, value) => {
     if (original.length === 0) return;
     const edited = original.with(at % original.length, value);
     if (compareChecksums(history, original, edited)) differences += 1;
   });
-  fc.assert(property, runParameters(1_000));
+  await fc.assert(property, runParameters(1_000));
   expect(differences).toBeGreaterThan(100);
 });

@@ -179,17 +179,17 @@ const stepsOf = (...others: Step[]) => {
   return fc.array(step, { minLength: 10, maxLength: 30 });
 };
 
-test('a disturbed save has the bytes of an undisturbed one', () => {
+test('a disturbed save has the bytes of an undisturbed one', async () => {
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) => checkSteps(seed, steps));
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
-test('pauses within a part do not change the bytes', () => {
+test('pauses within a part do not change the bytes', async () => {
   const stepWeights = fc.integer({ min: 1, max: 200 });
   const property = fc.property(fc.nat(), stepsOf(), stepWeights, (seed, steps, stepWeight) =>
     checkSteps(seed, steps, stepWeight),
   );
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test('the pauses within a part reach the reader of the snapshot', async () => {
@@ -202,11 +202,11 @@ test('the pauses within a part reach the reader of the snapshot', async () => {
   assert(pauses >= 5, `${pauses} pauses`);
 });
 
-test('a disturbed save is also exact while a map grows', () => {
+test('a disturbed save is also exact while a map grows', async () => {
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
     checkSteps(seed, ['grow', 'commands', 'start', 'grow', ...steps]),
   );
-  fc.assert(property, { numRuns: 2 });
+  await fc.assert(property, { numRuns: 2 });
 });
 
 type Nested = { inner: { n: number } };

@@ -190,11 +190,11 @@ describe.each([
     assert.equal(Buffer.compare(write(copy), bytes), 0);
   }
 
-  test('restores any supported value exactly, and the copy has the same bytes', () => {
-    fc.assert(fc.property(graphOf(leaf), checkRoundTrip), { numRuns: 200 });
+  test('restores any supported value exactly, and the copy has the same bytes', async () => {
+    await fc.assert(fc.property(graphOf(leaf), checkRoundTrip), { numRuns: 200 });
   });
 
-  test('restores or rejects a value that may have unsupported parts', () => {
+  test('restores or rejects a value that may have unsupported parts', async () => {
     const odd = fc.constantFrom(...[...unsupported, ...copied].map(([, make]) => make));
     const counts = { restored: 0, rejected: 0 };
     const check = (make: Make): void => {
@@ -210,7 +210,7 @@ describe.each([
       counts.restored += 1;
     };
     const leaves = fc.oneof({ weight: 3, arbitrary: leaf }, odd);
-    fc.assert(fc.property(graphOf(leaves), check), { numRuns: 150 });
+    await fc.assert(fc.property(graphOf(leaves), check), { numRuns: 150 });
     expect(Math.min(counts.restored, counts.rejected)).toBeGreaterThan(10);
   });
 

@@ -378,8 +378,8 @@ function isLinearizableByBruteForce(history: readonly Call[], state: number | nu
 }
 
 describe('random histories', () => {
-  test('of an atomic register are linearizable', () => {
-    fc.assert(
+  test('of an atomic register are linearizable', async () => {
+    await fc.assert(
       fc.property(arbitraryHistory(40), (history) => {
         expect(verdict(...history)).toBe('linearizable');
       }),
@@ -387,13 +387,13 @@ describe('random histories', () => {
     );
   });
 
-  test('with one changed output get the same verdict as from brute force', () => {
+  test('with one changed output get the same verdict as from brute force', async () => {
     let rejected = 0;
     const arbitraryChange = fc.record({
       at: fc.nat(),
       to: fc.constantFrom(null, 0, 1, 2, 3, true, false),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryHistory(6), arbitraryChange, (history, { at, to }) => {
         const known = history.filter(({ output }) => output !== undefined);
         const changed = known[at % Math.max(1, known.length)];

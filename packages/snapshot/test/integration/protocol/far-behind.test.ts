@@ -452,7 +452,9 @@ test('a leader that does not save copies a follower’s snapshot without install
 test('a source replies with unavailable if it cannot read the snapshot', () => {
   const cluster = createLaggingCluster({ replicas: 3 });
   const sent: PeerMessage[] = [];
-  cluster.beforeSend = (node, _, message) => void (node.id === 2 && sent.push(message));
+  cluster.beforeSend = (node, _, message) => {
+    if (node.id === 2) sent.push(message);
+  };
   cluster.runUntil(() => fetchStateOf(cluster.lagging.wrapper) === 'copying', 5_000);
   cluster.node(2).snapshotDisk.snapshots.clear();
   cluster
