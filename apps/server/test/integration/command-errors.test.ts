@@ -61,7 +61,7 @@ test('every error is recorded, whether or not the result is wanted', () => {
   expect(unwanted).toEqual(wanted);
 });
 
-test('a damaged bundle gets well-formed replies, and has the same effect without them', async () => {
+test('a damaged bundle gets valid replies, and has the same effect without them', async () => {
   const intact = bundleOf('RPUSH l a b c', ['LPOP l 2', 'HSET h f 1', 'HGETALL h'], 'INCR l');
   const damage = fc.array(fc.tuple(fc.nat(intact.length - 1), fc.nat(70)), { maxLength: 3 });
   const property = fc.property(damage, (edits) => {

@@ -141,7 +141,7 @@ test('the result of a bundle contains all its replies, in the requested RESP ver
   );
 });
 
-test('arbitrary bytes produce the same reply and state on every replica, without a crash', async () => {
+test('any bytes give the same reply and state on every replica, without a crash', async () => {
   await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const [first, second] = [Database.inUse(), Database.inUse()];

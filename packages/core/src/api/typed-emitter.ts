@@ -1,4 +1,4 @@
-/** Node's own types accept any name of an event, so a listener with a typo would never be called. */
+/** Node's own types accept any event name, so a listener with a typo would never be called. */
 import type { EventEmitter } from 'node:events';
 
 type ListenerEvent = 'newListener' | 'removeListener';

@@ -56,7 +56,7 @@ test('aborts only the signal of the leadership that ended', () => {
   expect(events.map(([, { signal }]) => signal.aborted)).toEqual([true, true, false]);
 });
 
-test('a group with a later initial state has greater fencing tokens, whatever its ballots', async () => {
+test('a later initial state gives greater fencing tokens, whatever the ballots', async () => {
   await fc.assert(
     fc.property(anyBallot, anyBallot, integer(2 ** 31 - 1), (a, b, slot) => {
       expect(fencingTokenOf(a, slot) < fencingTokenOf(b, slot + 10 ** 12)).toBe(true);

@@ -131,7 +131,7 @@ describe('staggering', () => {
   const everySlots = fc.integer({ min: 9, max: 200 });
   const everyBytes = fc.integer({ min: 200, max: 2_000 });
 
-  test('no two members save at the same slot, and none waits longer than one interval', async () => {
+  test('no two members save at the same slot, and none waits over an interval', async () => {
     const check = (count: number, interval: number): void => {
       const savesByMember = Array.from({ length: count }, (_, index) => {
         const policy = createPolicy({ everySlots: interval });

@@ -19,7 +19,7 @@ test('waits in proportion to the bytes written', () => {
   expect(throttle.waitMs(180)).toBe(0);
 });
 
-test('a writer stays within the rate over any interval, and cannot burst after a delay', async () => {
+test('a writer keeps its rate over any interval, and cannot burst after a delay', async () => {
   const step = fc.record({
     bytes: fc.integer({ min: 1, max: 5_000 }),
     lateMs: fc.integer({ min: 0, max: 300 }),

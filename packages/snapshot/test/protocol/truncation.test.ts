@@ -78,7 +78,7 @@ test('does not truncate unexecuted slots for a snapshot that was copied but not 
   expect(computeTruncationPoint(retention({ executedThrough: 700 }), options())).toBe(701);
 });
 
-test('never truncates past the newest snapshot, or retains over retainSlotsMax below it', async () => {
+test('truncates up to the newest snapshot at most, and keeps to retainSlotsMax', async () => {
   const slot = fc.nat(100_000);
   const inputs = fc.record({
     snapshots: fc.uniqueArray(slot, { minLength: 1, maxLength: 5 }),

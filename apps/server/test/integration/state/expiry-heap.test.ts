@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Entry } from '../../../src/state/entry.ts';
 import { ExpiryHeap } from '../../../src/state/expiry-heap.ts';
 
-test('returns the earliest expiry after any sequence of inserts, updates and removals', async () => {
+test('returns the earliest expiry after any inserts, updates and removals', async () => {
   const step = fc.tuple(fc.integer({ min: 0, max: 15 }), fc.integer({ min: 0, max: 9 }));
   await fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 200 }), (steps) => {

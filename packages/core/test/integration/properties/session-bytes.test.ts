@@ -82,7 +82,7 @@ function checkRoundTrip(bytes: Uint8Array, reencode: (bytes: Uint8Array) => Uint
 }
 
 test(
-  'a corrupt session table either throws RSL_FRAME_INVALID or re-encodes to the same bytes',
+  'a corrupt session table either throws RSL_FRAME_INVALID or re-encodes unchanged',
   async () => {
     await fc.assert(
       fc.property(encodedTable, arbitraryEdits, fc.nat({ max: 30 }), (bytes, edits, truncation) => {
@@ -121,7 +121,7 @@ test('a session control command round-trips', async () => {
   );
 });
 
-test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes to the same bytes', async () => {
+test('a corrupt control command throws RSL_FRAME_INVALID or re-encodes unchanged', async () => {
   const counts = { decoded: 0, rejected: 0 };
   await fc.assert(
     fc.property(control, arbitraryEdits, fc.nat({ max: 30 }), (command, edits, truncation) => {

@@ -32,7 +32,7 @@ const similarValues = fc
   .constantFrom(...shapes)
   .chain((shape) => fc.array(fc.tuple(fc.constantFrom('x', 'x', 'x', 'y'), shape)));
 
-test('any list of values is restored exactly, and is no larger than the writer estimates', async () => {
+test('any list of values is restored exactly, and fits the estimated size', async () => {
   let valuesInRuns = 0;
   await fc.assert(
     fc.property(fc.array(similarValues), (groups) => {
