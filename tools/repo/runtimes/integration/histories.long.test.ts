@@ -93,10 +93,12 @@ test.for(Object.entries(programs))(
       expect(await members.replay(history), history).toBe(result);
     }
     const result = await members.write('warm');
+    // The popular packages take 40 MB for each evaluation, of which a replay holds up to three.
+    const smallHeapMb = program.needs === 'packages' ? 192 : 128;
     const others: [name: string, ...command: string[]][] = [
       ['the default stack', process.execPath],
       ['a small stack', process.execPath, '--stack-size=250'],
-      ['a small heap', process.execPath, '--max-old-space-size=128'],
+      ['a small heap', process.execPath, `--max-old-space-size=${smallHeapMb}`],
       ...otherNodes().map((node): [string, string] => ['another Node', node]),
     ];
     for (const [name, ...command] of others) {
