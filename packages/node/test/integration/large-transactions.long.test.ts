@@ -49,7 +49,6 @@ export const machine = defineMachine({
 });`;
 
 const main = (body: string): string => `
-import { getHeapStatistics } from 'node:v8';
 import { silentLogger as logger, startNode } from '@rsl/node';
 import { machine } from './machine.js';
 const node = await startNode({ machine, dataDir: 'data', log: ${JSON.stringify(log)}, logger });
@@ -59,8 +58,8 @@ console.log(JSON.stringify(await node.queries.sample(undefined, patiently)));
 await node.close();`;
 
 const fillAndChange = `
-const usedShare = () => (gc(), getHeapStatistics().used_heap_size / 2 ** 27);
-while (usedShare() < 0.35) await node.commands.fill(undefined, patiently);
+// The heap is then 37 % full.
+while ((await node.commands.fill(undefined, patiently)) < 85_000) gc();
 for (const name of ['restructure', 'setField', 'replaceAll', 'readAll', 'copyAll', 'copyOften'])
   console.log(await node.commands[name](undefined, patiently).catch(({ code }) => code));
 console.log(await node.queries.scan(undefined, patiently).catch(({ code }) => code));`;
@@ -81,7 +80,7 @@ test('a call or a migration that reads or changes more than the heap can track f
   const sample = lines.pop() as string;
   expect(lines).toEqual(Array(7).fill('RSL_UNSUPPORTED_VALUE'));
   const row = { x: 1, y: 1, from: new Date(1).toJSON(), to: new Date(1).toJSON() };
-  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 50_000), row]);
+  expect(JSON.parse(sample)).toEqual([85_000, row]);
   for (const name of ['restructure', 'readAll'])
     expect(await run(`2: changes.${name}`, awaitAlarm)).toEqual([
       expect.stringContaining('migration 2 failed: the transaction takes more memory'),
