@@ -64,7 +64,7 @@ export async function measureCallers<C, R>(
         if (nowMs > endMs) return;
         scheduledCount += 1;
         // A timer may fire slightly early.
-        while (performance.now() < nowMs) await sleep(nowMs - performance.now());
+        while (performance.now() < nowMs) await sleep(Math.max(0, nowMs - performance.now()));
       }
       const result = await call(caller);
       checkResult?.(caller, result);
