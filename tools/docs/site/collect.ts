@@ -23,7 +23,7 @@ export async function collectPages(): Promise<void> {
     cpSync(join(root, image), join(site.markdownFolder, site.sitePathOf(image)));
   }
   // Mermaid's own bundle is served as it is, because bundling it again is slow.
-  for (const path of ['mermaid.esm.min.mjs', 'chunks/mermaid.esm.min']) {
+  for (const path of ['mermaid.esm.min.mjs', 'chunks']) {
     const from = new URL(path, import.meta.resolve('mermaid'));
     const to = join(site.markdownFolder, 'public/mermaid', path);
     cpSync(from, to, { recursive: true, filter: (file) => !file.endsWith('.map') });

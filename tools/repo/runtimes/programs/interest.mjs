@@ -1,17 +1,7 @@
 // A member whose results differ between Node and Bun. The parent calls it by message.
-import { defineMachine, silentLogger, startNode } from '@rsl/node';
+import { silentLogger, startNode } from '@rsl/node';
 import { answerParent, describeError } from './answer-parent.mjs';
-
-const machine = defineMachine({
-  state: () => ({ balances: [] }),
-  commands: {
-    deposit(state, amount) {
-      const balance = amount * 1.05 ** 10;
-      return { index: state.balances.push(balance) - 1, balance };
-    },
-  },
-  queries: { balances: (state) => state.balances },
-});
+import { machine } from './interest-machine.mjs';
 
 let node;
 let stopped;
