@@ -18,7 +18,10 @@ export interface Heap {
    * Data that can be computed again. A replica calls `drop` of each whenever the usage is above the
    * heap's limit, so that a cache cannot make the group refuse commands.
    */
-  readonly caches?: Set<{ drop(): void }>;
+  readonly caches?: Set<{
+    /** Empties the cache. */
+    drop(): void;
+  }>;
   /** Returns the current usage. Called a few hundred times per second under load. */
   measure(): HeapUsage;
   /** Starts a full garbage collection, and resolves when it has ended. Never rejects. */

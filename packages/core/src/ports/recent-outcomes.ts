@@ -21,5 +21,6 @@ export interface RecentOutcomes {
   write(outcome: RecentOutcome, runtime: string): void;
   /** Removes all notes. */
   clear(): void;
+  /** Releases the storage, and keeps the notes. */
   close(): void;
 }
