@@ -48,7 +48,9 @@ export class ProcessPool {
     }
   }
 
-  close(): Promise<void> {
-    return this.#pool.destroy();
+  async close(): Promise<void> {
+    // Idle workers do not keep this process alive, so it could exit before a slow one has ended.
+    using _keepAlive = setInterval(() => {}, 1_000);
+    await this.#pool.destroy();
   }
 }

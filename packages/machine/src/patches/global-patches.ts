@@ -106,12 +106,16 @@ function patchForCopy(): () => void {
   };
 }
 
-/** The guard of each original. A test's fake timers can replace the originals at any time. */
-const guards = new WeakMap<object, object>();
+/**
+ * The guard of each original, for each of its names. A test's fake timers can replace the originals
+ * at any time.
+ */
+const guards = new WeakMap<object, Record<string, object>>();
 
-function guardOf<T extends object>(original: T, create: (original: T) => T): T {
-  if (!guards.has(original)) guards.set(original, create(original));
-  return guards.get(original) as T;
+function guardOf<T extends object>(original: T, create: (original: T) => T, name = ''): T {
+  let byName = guards.get(original);
+  if (byName === undefined) guards.set(original, (byName = {}));
+  return (byName[name] ??= create(original)) as T;
 }
 
 function guardImportedDate(real: DateConstructor): DateConstructor {
@@ -129,7 +133,7 @@ function patchForImported(): () => void {
     if (original === undefined) return;
     const owner = Object.hasOwn(object, key) ? object : (Object.getPrototypeOf(object) as object);
     patched.push([owner, key, original]);
-    Reflect.set(owner, key, guardOf(original, guard));
+    Reflect.set(owner, key, guardOf(original, guard, key));
   };
   const patchAll = (object: object, functions: Forbidden): void => {
     for (const key of functions.keys)

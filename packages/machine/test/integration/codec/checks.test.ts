@@ -33,6 +33,7 @@ describe('clocks and random numbers', () => {
     ['crypto.randomUUID()', '`random()`', () => crypto.randomUUID()],
     ['crypto.getRandomValues()', '`random()`', () => crypto.getRandomValues(new Uint8Array(1))],
     ['crypto.randomBytes()', '`random()`', () => nodeCrypto.randomBytes(1)],
+    ['crypto.pseudoRandomBytes()', '`random()`', () => nodeCrypto.pseudoRandomBytes(1)],
   ])('%s throws in a command, and names %s', async (call, replacement, run) => {
     const { command, query } = start(empty);
     const text = `run called ${call}, which differs between replicas; use ${replacement}`;
