@@ -42,7 +42,8 @@ function createSet(good: Credentials, foreign: Credentials): CredentialSet {
   const stolen = withWrongKey(good);
   return {
     good,
-    bad: [{ ...foreign, ca: good.ca }, stolen],
+    // A member does not start unless it trusts its own certificate.
+    bad: [{ ...foreign, ca: `${good.ca}\n${foreign.ca}` }, stolen],
     stolenLegacy: { ...stolen, cert: legacy.toString() },
     fingerprints: [certificate.fingerprint256, legacy.fingerprint256],
   };

@@ -105,7 +105,7 @@ export async function checkTls(launcher: Launcher): Promise<void> {
     });
   }
   const members = { 1: { fingerprint: member.fingerprints } };
-  for (const tls of [member.good, ...member.bad, member.stolenLegacy]) {
+  for (const tls of [member.good, ...member.bad, { ...member.stolenLegacy, members }]) {
     await whileServing(node, { ...options, tls, isImpostor: tls !== member.good }, () => {
       const outcome = tls === member.good ? 'served' : refused;
       assert.deepEqual(call(launcher, [client.good, { ...client.good, members }]), [
