@@ -79,9 +79,10 @@ const batches: Decoder = {
     const parts = batch.subBatches.map((part) =>
       encodeSubBatch(part, remaining.splice(0, part.count)),
     );
-    const { ballot, isTimeDisputed, leaderTimeMs, timestampMs } = batch;
+    const { ballot, isTimeDisputed, leaderTimeMs, quotasStart, timestampMs } = batch;
+    const quotas = quotasStart === 0 ? undefined : input.subarray(quotasStart);
     const again = openBatch(
-      sealBatch(timestampMs, ballot, parts, leaderTimeMs, isTimeDisputed).bytes,
+      sealBatch(timestampMs, ballot, parts, leaderTimeMs, isTimeDisputed, undefined, quotas).bytes,
     );
     deepStrictEqual(commandsOf(again), commandsOf(batch));
     // Compare the other fields. The bytes may differ in reserved fields.
