@@ -95,7 +95,10 @@ export class StatementRunner {
     this.cursor = undefined;
   }
 
-  /** A full stack can interrupt this too, so whatever follows a statement calls it again. */
+  /**
+   * Undoes the last statement if it has thrown. A stack overflow can interrupt this too, so the
+   * next statement and the end of the call run it again.
+   */
   undoFailedStatement(): void {
     this.closeCursor();
     // A fault of the disk may have ended the whole transaction.

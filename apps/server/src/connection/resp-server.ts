@@ -106,7 +106,8 @@ export class RespServer {
   private constructor(server: Server, options: RespServerOptions) {
     const { replica, machine, limits, tls, users } = options;
     const { budget = budgetOf(), workShare = shareOf() } = options;
-    // Each queued command is charged for a whole pool, which is 8 times as large by default.
+    // A queued command can keep a whole Buffer pool alive, and its client is charged for that.
+    // Node's default of 64 KiB would soon use up the clients' memory budget.
     Buffer.poolSize = 8 * 1_024;
     this.#server = server;
     this.#logger = options.logger;

@@ -1,6 +1,7 @@
 /** Node's own types accept any event name, so a listener with a typo would never be called. */
 import type { EventEmitter } from 'node:events';
 
+/** Every `EventEmitter` emits these. */
 type ListenerEvent = 'newListener' | 'removeListener';
 
 /** An `EventEmitter` whose `on` and `once` accept only the events of `Events`. */
