@@ -11,6 +11,8 @@ test('records arrive intact and in order when both threads run at full speed', a
   const records = 20_000;
   const file = new URL('../../worker/ring-writer-thread.ts', import.meta.url);
   const worker = new Worker(file, { workerData: { memory, records } });
+  // Listen at once, because Node can emit the last message and the exit in the same turn.
+  const exited = once(worker, 'exit');
   let received = 0;
   let onWakeup: () => void = () => undefined;
   worker.on('message', () => onWakeup());
@@ -27,6 +29,6 @@ test('records arrive intact and in order when both threads run at full speed', a
     const wakeup = new Promise<void>((resolve) => (onWakeup = resolve));
     if (received < records && reader.requestWakeup()) await wakeup;
   }
-  await once(worker, 'exit');
+  await exited;
   expect(reader.read(check)).toBe(false);
 });
