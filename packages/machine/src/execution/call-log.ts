@@ -2,7 +2,7 @@
  * Follows the *calls* of each slot: its commands, timers, hooks and migration. It always notes what
  * the log lacks for `Replica.executed`. An offline tool may also set an observer of every call.
  */
-import type { SessionId, Slot, SlotContext } from '@rsl/core';
+import type { SessionId, Slot, SlotContext, SlotNotes } from '@rsl/core';
 import type { MachineCodec } from '../codec/machine-codec.ts';
 import type { WorkItem } from '../work/work-item.ts';
 import { CallNotes } from './call-notes.ts';
@@ -75,7 +75,7 @@ export class CallLog {
 
   /** The notes of the current slot. */
   get notes(): CallNotes {
-    return (this.#notes ??= new CallNotes(this.#codec));
+    return (this.#notes ??= new CallNotes());
   }
 
   endSlot(): void {
@@ -83,10 +83,10 @@ export class CallLog {
     this.#notes = undefined;
   }
 
-  takeNotes(): CallNotes | undefined {
+  takeNotes(): SlotNotes | undefined {
     const notes = this.#finishedNotes;
     this.#finishedNotes = undefined;
-    return notes;
+    return notes?.pack(this.#codec);
   }
 
   start(

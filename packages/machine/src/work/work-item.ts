@@ -156,7 +156,7 @@ const toLatin1 = ({ buffer, byteOffset, length }: Uint8Array): string =>
 export const toPayload = (value: unknown): string =>
   packTokensToLatin1(tokensOf('unused header', value, 'args').slice(1));
 
-export const payloadOf = ({ payload }: WorkFields): unknown =>
+export const payloadOf = ({ payload }: Pick<WorkFields, 'payload'>): unknown =>
   readValue(unpackTokens(Buffer.from(payload, 'latin1'), 0, payload.length), /* position */ 0);
 
 const textLengthMax = 256;
