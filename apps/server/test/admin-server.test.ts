@@ -1,5 +1,6 @@
 /** Tests how the admin port treats slow, oversized, malformed and excessive requests. */
 import { once } from 'node:events';
+import fs from 'node:fs';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -92,13 +93,34 @@ test('idle connections do not keep a new client out', async () => {
   expect(await text(oldest)).toContain('more than 2 connections');
 });
 
+test('later requests do not displace one whose account is being looked up', async ({ skip }) => {
+  if (process.platform !== 'linux') skip('needs Linux');
+  const { exchange, open } = await start({ connectionsMax: 2, guestResponseTimeoutMs: 600_000 });
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  const { open: openFile } = fs;
+  const lookup = vi.spyOn(fs, 'open').mockImplementation((...args) => {
+    void released.then(() => openFile(...args));
+  });
+  onTestFinished(() => lookup.mockRestore());
+  const first = exchange(get('/'));
+  await vi.waitFor(() => expect(lookup).toHaveBeenCalled(), { timeout: 20_000 });
+  const later = [open(get('/')), open(get('/'))].map((socket) => once(socket, 'data'));
+  await Promise.race([first, ...later]).finally(release);
+  expect(await first).toMatch(/ok$/);
+});
+
 test('pipelined requests yield to the event loop and to other clients', async () => {
   const { exchange, open, server } = await start();
   const counts = { total: 0, inPass: 0, inPassMax: 0 };
+  // This callback runs first in every pass, so that no count includes turns from two passes.
+  let nextPass = setImmediate(function onPass() {
+    counts.inPass = 0;
+    nextPass = setImmediate(onPass);
+  });
+  onTestFinished(() => clearImmediate(nextPass));
   server.handler = (_, response) => {
     counts.total++;
     counts.inPassMax = Math.max(counts.inPassMax, ++counts.inPass);
-    setImmediate(() => (counts.inPass = 0));
     response.end('ok');
   };
   await once(open(get('/').repeat(2_000)), 'data');

@@ -302,6 +302,7 @@ export class AdminServer {
       reply(path === '/livez' ? 200 : 503, `The server is ${handler}.`);
     else if (isProbe || !isPrivate) handler(request, response);
     else {
+      this.#guests.awaitingResponse.markLoggingIn(connection.socket);
       stream.holdDuring(isFromOtherAccount(connection.socket)).then(
         (isOther) => (isOther ? reply(403, otherAccountMessage) : handler(request, response)),
         (error: Error) => reply(503, error.message),

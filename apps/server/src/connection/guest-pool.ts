@@ -33,7 +33,7 @@ export class SocketPool {
     if (this.#guests.size > guestsMax) this.#expelFromBusiestHost();
   }
 
-  /** Notes that the socket has sent a password, which may take seconds to check. */
+  /** Notes that the socket awaits the check of its password or account, which may take seconds. */
   markLoggingIn(socket: Socket): void {
     this.#loggingIn.add(socket);
     descriptorBudget.markLoggingIn(socket);
