@@ -31,7 +31,7 @@ interface TrackedSocket {
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
   isAdmitted?: () => boolean;
-  isLoggingIn?: true;
+  isLoggingIn?: () => boolean;
 }
 
 /**
@@ -130,12 +130,12 @@ export class DescriptorBudget {
   }
 
   /**
-   * Notes that a tracked socket has presented a certificate or password. While that is checked,
-   * newer sockets of the same host are evicted first.
+   * Notes that the certificate, password or account of a tracked socket is being checked. As long
+   * as `isPending` returns true, newer sockets of the same host are evicted first.
    */
-  markLoggingIn(socket: InboundSocket): void {
+  markLoggingIn(socket: InboundSocket, isPending: () => boolean = () => true): void {
     const entry = this.#trackedSockets.get(descriptorOf(socket));
-    if (entry !== undefined) entry.isLoggingIn = true;
+    if (entry !== undefined) entry.isLoggingIn = isPending;
   }
 
   #evictDownTo(count: number): void {
@@ -145,7 +145,7 @@ export class DescriptorBudget {
       if (isAdmitted?.() === true) trackedSockets.delete(descriptor);
     while (trackedSockets.size > count) {
       const evicted = chooseConnectionToEvict(trackedSockets.values(), {
-        isLoggingIn: ({ isLoggingIn }) => isLoggingIn === true,
+        isLoggingIn: ({ isLoggingIn }) => isLoggingIn?.() === true,
       });
       if (evicted === undefined) return;
       trackedSockets.delete(evicted.descriptor);

@@ -14,6 +14,7 @@ import {
   withHostLookup,
 } from '@rsl/peering';
 import { findOtherListener } from './accounts/other-account.ts';
+import { peerMagic } from './protocol-detector.ts';
 import type { Security } from './security-options.ts';
 import { dialMember, explainTlsError } from './tls/dial.ts';
 import type { TlsSession } from './tls/session.ts';
@@ -42,6 +43,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   readonly #isTls: boolean;
   #socket: Socket | undefined;
   #isClosed = false;
+  /** How many bytes of the first write, which is the hello, have been sent ahead. */
+  #bytesSentAhead = 0;
 
   /** Starts connecting. The bytes passed to `onBytes` are valid only during the call. */
   constructor(target: DialTarget, onBytes: (bytes: Uint8Array) => void) {
@@ -70,7 +73,10 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   write(bytes: Uint8Array, callback?: () => void): void {
-    if (this.dialPhase === 'connected') this.#socket?.write(bytes, callback);
+    if (this.dialPhase !== 'connected') return;
+    const unsent = this.#bytesSentAhead === 0 ? bytes : bytes.subarray(this.#bytesSentAhead);
+    this.#bytesSentAhead = 0;
+    this.#socket?.write(unsent, callback);
   }
 
   setMaxSendFragment(bytes: number): void {
@@ -143,8 +149,14 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     socket.once('close', () => this.#onClose());
   }
 
-  /** Calls `open`, unless another account has taken the port. Nothing is sent or read till then. */
+  /**
+   * Calls `open`, unless another account has taken the port. Till then, nothing is read, and only
+   * the constant start of a peer's hello is sent, because the rest contains a secret. That start
+   * keeps a flooded listener from evicting the connection as silent.
+   */
   #checkAccount(socket: Socket, open: () => void): void {
+    socket.write(peerMagic);
+    this.#bytesSentAhead = peerMagic.length;
     const onFound = (uid: number | undefined): void => {
       if (this.#isClosed) return;
       if (uid !== undefined) return this.#fail(new DialError('other-account', takenMessage(uid)));

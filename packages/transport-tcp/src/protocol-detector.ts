@@ -3,8 +3,9 @@
  * client has connected. It works on any duplex stream, not only on a TCP socket.
  */
 import type { Duplex } from 'node:stream';
-import type { ClientIdentity } from '@rsl/core/protocol';
+import { type ClientIdentity, realTimers } from '@rsl/core/protocol';
 import { chooseConnectionToEvict, type HandshakeContext } from '@rsl/peering';
+import { descriptorBudget } from './descriptor-budget.ts';
 import type { TlsSession } from './tls/session.ts';
 
 /** The result of a client's TLS check. Present only if the listener has the `tls` option. */
@@ -42,9 +43,16 @@ export type Protocol = 'peer' | 'client' | 'unknown';
 /** Takes over a paused stream, or returns a refusal. */
 export type Router = (protocol: Protocol, inbound: Inbound) => Refusal | undefined;
 
-/** A check that takes time, and precedes the router. Returns undefined if it does not apply. */
-export type Screen = (...args: Parameters<Router>) => Promise<Refusal | undefined> | undefined;
+/** Starts a check that takes time, and resolves with any refusal. */
+export type Check = () => Promise<Refusal | undefined>;
 
+/** Returns the check that must precede the router, if there is one. */
+export type Screen = (...args: Parameters<Router>) => Check | undefined;
+
+/** The first bytes that a peer sends. */
+export const peerMagic = 'RSLT';
+/** Every port has room for this many streams that await their check, even if it is small. */
+export const screenedStreamsMin = 1_024;
 const magicBytes = 4;
 /** The size of a client's first message. */
 export const clientHelloBytes = 16;
@@ -54,7 +62,7 @@ const discardedBytesMax = 4_096;
 /** Identifies the protocol from a stream's first bytes. Returns undefined if more are needed. */
 export function detectProtocol(bytes: Buffer): Protocol | undefined {
   const magic = bytes.toString('latin1', 0, magicBytes);
-  if (magic === 'RSLT') return 'peer';
+  if (magic === peerMagic) return 'peer';
   // Wait for the whole first message. Otherwise a client could stall in the middle of it while
   // occupying one of the limited client connections.
   if (magic === 'RSLC') return bytes.length < clientHelloBytes ? undefined : 'client';
@@ -69,6 +77,10 @@ export function detectProtocol(bytes: Buffer): Protocol | undefined {
  * At `streamsMax`, the host with the most streams loses its oldest stream. Closing the newest
  * stream instead would let idle connections lock peers out. A peer sends its first bytes
  * immediately, so its stream does not stay here long.
+ *
+ * A stream that awaits its check is *screened*. Screened streams have a separate limit, at which
+ * the newest one is closed. Evicting the oldest would let a flood replace every stream before its
+ * check ends. A check ends without the sender's help, so idle streams cannot keep their places.
  */
 export class ProtocolDetector {
   readonly #context: HandshakeContext;
@@ -77,6 +89,9 @@ export class ProtocolDetector {
   readonly #screen: Screen | undefined;
   /** When each stream was accepted, oldest first. A refused stream stays until it closes. */
   readonly #acceptedAtMs = new Map<Inbound['stream'], number>();
+  /** When each screened stream was accepted. A closed one stays, because its check still runs. */
+  readonly #screened = new Map<Inbound['stream'], number>();
+  #lastTurn = Promise.resolve();
 
   constructor(context: HandshakeContext, streamsMax: number, route: Router, screen?: Screen) {
     this.#context = context;
@@ -88,9 +103,8 @@ export class ProtocolDetector {
   add(stream: Inbound['stream'], remote: string, waitedMs = 0): void {
     const { counters, time } = this.#context;
     counters.increment('accepts');
-    if (this.#acceptedAtMs.size >= this.#streamsMax) this.#evictOne();
     const acceptedAtMs = time.nowMs - waitedMs;
-    this.#acceptedAtMs.set(stream, acceptedAtMs);
+    this.#hold(stream, acceptedAtMs);
     stream.on('error', () => {}); // A `close` event follows.
     stream.once('close', () => this.#acceptedAtMs.delete(stream));
     let bytes: Buffer = Buffer.alloc(0);
@@ -104,30 +118,64 @@ export class ProtocolDetector {
       const finish = (screened?: Refusal): void => {
         if (stream.destroyed) return;
         const refusal = screened ?? this.#route(protocol, inbound());
-        if (refusal === undefined) this.#acceptedAtMs.delete(stream);
-        else this.#refuse(stream, refusal);
+        if (refusal === undefined) return;
+        this.#hold(stream, acceptedAtMs);
+        this.#refuse(stream, refusal);
       };
-      const screening = this.#screen?.(protocol, inbound());
-      if (screening === undefined) return finish();
-      screening.then(finish, ({ message }: Error) => {
-        this.#report(stream, 'check-failed', message);
-        this.#drop(stream);
-      });
+      this.#acceptedAtMs.delete(stream);
+      const check = this.#screen?.(protocol, inbound());
+      if (check === undefined) finish();
+      else this.#runCheck(stream, acceptedAtMs, check, finish);
     };
     stream.on('data', onData);
   }
 
   tick(): void {
     const { counters, settings, time } = this.#context;
-    for (const [stream, acceptedAtMs] of this.#acceptedAtMs) {
-      if (time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs) continue;
+    for (const [stream, acceptedAtMs] of [...this.#acceptedAtMs, ...this.#screened]) {
+      if (stream.destroyed || time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs) continue;
       counters.increment('handshakesTimedOut');
       this.#drop(stream);
     }
   }
 
   close(): void {
-    for (const stream of this.#acceptedAtMs.keys()) this.#drop(stream);
+    for (const [stream] of [...this.#acceptedAtMs, ...this.#screened]) this.#drop(stream);
+  }
+
+  #hold(stream: Inbound['stream'], acceptedAtMs: number): void {
+    if (this.#acceptedAtMs.size >= this.#streamsMax) this.#evictOne();
+    this.#acceptedAtMs.set(stream, acceptedAtMs);
+  }
+
+  #runCheck(
+    stream: Inbound['stream'],
+    acceptedAtMs: number,
+    check: Check,
+    finish: (refusal: Refusal | undefined) => void,
+  ): void {
+    if (this.#screened.size >= Math.max(screenedStreamsMin, this.#streamsMax)) {
+      this.#report(stream, 'too-many-handshakes');
+      return this.#drop(stream);
+    }
+    this.#screened.set(stream, acceptedAtMs);
+    descriptorBudget.markLoggingIn(stream, () => this.#screened.has(stream));
+    check()
+      .then((refusal) => refusal ?? this.#waitForTurn())
+      .finally(() => this.#screened.delete(stream))
+      .then(finish, ({ message }: Error) => {
+        this.#report(stream, 'check-failed', message);
+        this.#drop(stream);
+      });
+  }
+
+  /**
+   * Lets one stream proceed per turn of the event loop, which is how fast Node accepts them. Many
+   * checks end together, and their streams would otherwise evict each other before being read.
+   */
+  async #waitForTurn(): Promise<undefined> {
+    this.#lastTurn = this.#lastTurn.then(realTimers.yieldToEvents);
+    await this.#lastTurn;
   }
 
   #refuse(stream: Inbound['stream'], { detail, isAlreadyLogged, reason, reply }: Refusal): void {

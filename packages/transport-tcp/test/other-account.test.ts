@@ -112,6 +112,18 @@ describe('on Linux', () => {
     },
   );
 
+  test('does not search on for a caller that is listed as closed', async () => {
+    const connect = await listen();
+    const open = vi.spyOn(fs, 'open');
+    onTestFinished(() => open.mockRestore());
+    for (let i = 0; i < 5; i++) {
+      const { accepted, caller } = await connect();
+      await once(caller.destroy(), 'close');
+      expect(await isFromOtherAccount(accepted)).toBe(true);
+    }
+    expect(open.mock.calls.length).toBeLessThan(15);
+  });
+
   test.each([
     ['EACCES', false],
     ['EMFILE', 'rejected'],

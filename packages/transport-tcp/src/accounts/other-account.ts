@@ -4,7 +4,7 @@
  */
 import { isIPv4, type Socket } from 'node:net';
 import { isLoopback } from '@rsl/peering';
-import { lookUpSockets, rowKeysOf, type SocketAddress } from './socket-table.ts';
+import { lookUpSockets, rowKeysOf, type SocketAddress, type TableReading } from './socket-table.ts';
 
 /** The kernel can skip a row if the table changes while it is being read. */
 const passesMax = 3;
@@ -29,18 +29,20 @@ function isReset(socket: Socket): boolean {
 
 /**
  * Resolves with the user ID of the first open socket among `keys`. `unlisted` means that there is
- * none, and `unavailable` that the system lists no sockets.
+ * none, and `unavailable` that the system lists no sockets. The search ends early if `isEnough`.
  */
 async function findAccount(
   socket: Socket,
   keys: readonly string[],
+  isEnough: (rows: TableReading['rows']) => boolean,
 ): Promise<number | 'unavailable' | 'unlisted'> {
   for (let pass = 0; pass < passesMax; pass++) {
-    const { isAvailable, rows } = await lookUpSockets(keys);
+    const { isAvailable, rows } = await lookUpSockets(keys, isEnough);
     if (!isAvailable) return 'unavailable';
     if (isReset(socket)) break;
     const row = keys.map((key) => rows.get(key)).find((found) => found?.isOpen);
     if (row !== undefined) return row.uid;
+    if (isEnough(rows)) break;
   }
   return 'unlisted';
 }
@@ -64,7 +66,9 @@ async function checkCaller(socket: Socket): Promise<boolean> {
   const ends = localEndsOf(socket);
   // A socket that was reset has lost its remote address. A Unix socket has neither address.
   if (ends === undefined) return isReset(socket);
-  const account = await findAccount(socket, rowKeysOf(ends.other, ends.own));
+  const keys = rowKeysOf(ends.other, ends.own);
+  // Only one socket can have these addresses, so stop at its row even if the caller has closed it.
+  const account = await findAccount(socket, keys, (rows) => keys.some((key) => rows.has(key)));
   return account === 'unlisted' || (account !== 'unavailable' && !isTrusted(account));
 }
 
@@ -76,6 +80,9 @@ export async function findOtherListener(socket: Socket): Promise<number | undefi
   // Until the connection is accepted, it belongs to the socket that listens on the port.
   const hosts = [ip, ...(isIPv4(ip.replace(/^::ffff:/, '')) ? ['0.0.0.0'] : []), '::'];
   const listeners = hosts.flatMap((host) => rowKeysOf([host, port]));
-  const account = await findAccount(socket, [...rowKeysOf(ends.other, ends.own), ...listeners]);
+  const keys = rowKeysOf(ends.other, ends.own);
+  const account = await findAccount(socket, [...keys, ...listeners], (rows) =>
+    keys.some((key) => rows.get(key)?.isOpen),
+  );
   return typeof account === 'number' && !isTrusted(account) ? account : undefined;
 }

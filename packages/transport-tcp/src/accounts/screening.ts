@@ -1,7 +1,7 @@
 /** Keeps the other accounts of this machine from a port that has neither TLS nor a login. */
 import type { Socket } from 'node:net';
 import { createClientRefusal } from '../client-handshake.ts';
-import type { Inbound, Protocol, Refusal } from '../protocol-detector.ts';
+import type { Check, Inbound, Protocol } from '../protocol-detector.ts';
 import { createPeerRefusal } from '../refuse-peer.ts';
 import type { Security } from '../security-options.ts';
 import { isFromOtherAccount } from './other-account.ts';
@@ -13,22 +13,23 @@ const detail =
   'it comes from another account of this machine, or has closed already; ' +
   'to admit other accounts, use tls or allowPlaintext, or for clients, users';
 
-/** Returns undefined if the connection needs no check, and otherwise a promise of any refusal. */
+/** Returns undefined if the connection needs no check. */
 export function screenAccount(
   { isPrivate, tls }: Security,
   clients: ClientAccess | undefined,
   protocol: Protocol,
   { stream }: Inbound,
-): Promise<Refusal | undefined> | undefined {
+): Check | undefined {
   const isCheckedByTls = stream.security?.isEncrypted === true || tls?.settings.mode === 'tls-only';
   if (isPrivate !== true || isCheckedByTls || protocol === 'unknown') return undefined;
   if (protocol === 'client') {
     if (clients === undefined || clients === 'with-login') return undefined;
     // It is not known yet whether the listener will ask for a login.
-    if (clients === 'not-serving') return Promise.resolve(createClientRefusal('not-serving'));
+    if (clients === 'not-serving') return () => Promise.resolve(createClientRefusal('not-serving'));
   }
   const createRefusal = protocol === 'client' ? createClientRefusal : createPeerRefusal;
-  return isFromOtherAccount(stream as Socket).then((isOther) =>
-    isOther ? { ...createRefusal('other-account'), detail } : undefined,
-  );
+  return async () => {
+    const isOther = await isFromOtherAccount(stream as Socket);
+    return isOther ? { ...createRefusal('other-account'), detail } : undefined;
+  };
 }

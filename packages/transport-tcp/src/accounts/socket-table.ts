@@ -59,29 +59,30 @@ function ipv6Bytes(ip: string): Buffer {
   return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
 }
 
-/** The keys of one lookup, of which the caller prefers the first. */
-type Lookup = readonly string[];
+interface Lookup {
+  readonly keys: readonly string[];
+  readonly isEnough: (rows: TableReading['rows']) => boolean;
+  readonly resolve: (reading: TableReading) => void;
+  readonly reject: (error: unknown) => void;
+}
 
-/** The next pass over the tables, which still takes lookups. */
-let next: { readonly lookups: Lookup[]; readonly reading: Promise<TableReading> } | undefined;
-let previous: Promise<unknown> = Promise.resolve();
+/** The lookups for the next pass over the tables. */
+const waiting: Lookup[] = [];
+let lastPass = Promise.resolve();
 
 /**
- * Looks up `keys` in a pass that begins after this call. If the first key has an open socket, the
- * rows of the others may be missing. Rejects if resources are short.
+ * Looks up `keys`, of which the first is the most likely, in a pass that begins after this call.
+ * Resolves as soon as the rows found so far satisfy `isEnough`, so that the other lookups of the
+ * pass cause no delay, or else at the end of the tables. Rejects if resources are short.
  */
-export function lookUpSockets(keys: Lookup): Promise<TableReading> {
-  if (next === undefined) {
-    const lookups: Lookup[] = [];
-    const reading = previous.then(() => {
-      next = undefined;
-      return readTables(lookups);
-    });
-    next = { lookups, reading };
-    previous = reading.catch(() => {});
-  }
-  next.lookups.push(keys);
-  return next.reading;
+export function lookUpSockets(
+  keys: Lookup['keys'],
+  isEnough: Lookup['isEnough'],
+): Promise<TableReading> {
+  const { promise, resolve, reject } = Promise.withResolvers<TableReading>();
+  if (waiting.length === 0) lastPass = lastPass.then(() => readTables(waiting.splice(0)));
+  waiting.push({ keys, isEnough, resolve, reject });
+  return promise;
 }
 
 /** Captures the two addresses, the user ID and the inode. Skips the state SYN_SENT (02). */
@@ -89,26 +90,33 @@ const rowPattern = /^ *\d+: (\S+ \S+) (?!02)\w\w \S+ \S+ \S+ +(\d+) +-?\d+ (\d+)
 
 const isIPv6Key = (key: string): boolean => key.indexOf(':') === 32;
 
-async function readTables(lookups: readonly Lookup[]): Promise<TableReading> {
-  const keys = new Set(lookups.flat());
-  const firstKeys = lookups.map(([key = '']) => key);
+async function readTables(lookups: readonly Lookup[]): Promise<void> {
+  const unanswered = new Set(lookups);
+  const keys = new Set(lookups.flatMap((lookup) => lookup.keys));
   const rows = new Map<string, SocketRow>();
   let isAvailable = false;
-  const onLines = (lines: string): void => {
-    for (const [, key = '', uid, inode] of lines.matchAll(rowPattern)) {
-      isAvailable = true;
-      if (keys.has(key) && rows.get(key)?.isOpen !== true)
-        rows.set(key, { uid: Number(uid), isOpen: inode !== '0' });
-    }
-  };
   const files = ['/proc/net/tcp', '/proc/net/tcp6'];
-  if (firstKeys.every(isIPv6Key)) files.reverse();
-  // Even an empty table takes milliseconds, so read the second one only if it can matter.
-  for (const file of files) {
-    await readLines(file, onLines);
-    if (firstKeys.every((key) => rows.get(key)?.isOpen)) break;
+  if (lookups.every(({ keys: [first = ''] }) => isIPv6Key(first))) files.reverse();
+  try {
+    for (const file of files) {
+      for await (const lines of readLines(file)) {
+        for (const [, key = '', uid, inode] of lines.matchAll(rowPattern)) {
+          isAvailable = true;
+          if (keys.has(key) && rows.get(key)?.isOpen !== true)
+            rows.set(key, { uid: Number(uid), isOpen: inode !== '0' });
+        }
+        for (const lookup of unanswered) {
+          if (!lookup.isEnough(rows)) continue;
+          unanswered.delete(lookup);
+          lookup.resolve({ rows, isAvailable });
+        }
+        if (unanswered.size === 0) return;
+      }
+    }
+    for (const { resolve } of unanswered) resolve({ rows, isAvailable });
+  } catch (error) {
+    for (const { reject } of unanswered) reject(error);
   }
-  return { rows, isAvailable };
 }
 
 const shortageCodes = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
@@ -119,8 +127,8 @@ const shortageCodes = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 const pieceBytes = 2_048;
 const piecesPerRead = 128;
 
-/** Passes the file to `onLines` in whole lines. A missing or forbidden file has no lines. */
-async function readLines(file: string, onLines: (lines: string) => void): Promise<void> {
+/** Yields the file in whole lines. A missing or forbidden file has no lines. */
+async function* readLines(file: string): AsyncGenerator<string> {
   const buffer = Buffer.allocUnsafe(pieceBytes * piecesPerRead);
   const pieces = Array.from({ length: piecesPerRead }, (_, i) =>
     buffer.subarray(i * pieceBytes, (i + 1) * pieceBytes),
@@ -133,7 +141,7 @@ async function readLines(file: string, onLines: (lines: string) => void): Promis
       if (length === 0) return;
       const text = rest + buffer.toString('latin1', 0, length);
       const end = text.lastIndexOf('\n') + 1;
-      onLines(text.slice(0, end));
+      yield text.slice(0, end);
       rest = text.slice(end);
     }
   } catch (error) {

@@ -1,9 +1,10 @@
 /** A flood of connections or join requests must not exhaust memory or keep members out. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { guestFrameBytesMax } from '@rsl/core/protocol';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { encodeJoin } from '@rsl/peering';
 import {
   openTestPeer,
@@ -87,9 +88,7 @@ test('closes the link of a member that sends joins but never reads the replies',
 });
 
 test('a member restarts and reconnects during a flood at every stage', async () => {
-  // As on a port that a network can reach, accounts are not looked up.
-  const options = { allowPlaintext: true };
-  const host = await openTestPeer(1, options);
+  const host = await openTestPeer(1);
   host.endpoint.setPeers([{ id: 2, addresses: {} }]); // Only the member can dial.
   let isFlooding = true;
   let count = 0;
@@ -101,11 +100,11 @@ test('a member restarts and reconnects during a flood at every stage', async () 
     client.socket.once('close', () => attack(stage));
   };
   // More connections than each stage has room for, so that they evict each other continuously.
-  for (const [stage, size] of [70, 70, 262].entries()) for (let i = 0; i < size; i++) attack(stage);
+  for (const [stage, size] of [70, 70, 288].entries()) for (let i = 0; i < size; i++) attack(stage);
   try {
     await until(() => host.counter('evicted.too-many-connections') > 100, 'the host is full');
     for (let run = 0; run < 3; run++) {
-      const member = await openTestPeer(2, options);
+      const member = await openTestPeer(2);
       member.setPeers(host);
       await waitUntilConnected(host, member);
       const evicted = host.counter('evicted.too-many-connections');
@@ -121,4 +120,31 @@ test('a member restarts and reconnects during a flood at every stage', async () 
     isFlooding = false;
   }
   expect(host.counter('refused.too-many-connections')).toBe(0);
+});
+
+test('a member connects during a flood from another account, which is refused', async ({
+  skip,
+}) => {
+  if (process.platform !== 'linux' || process.geteuid?.() !== 0) skip('needs root on Linux');
+  const host = await openTestPeer(1);
+  host.endpoint.setPeers([{ id: 2, addresses: {} }]); // Only the member can dial.
+  const code = `
+    process.setuid(65534);
+    const attack = (input) =>
+      net.connect(${host.address.split(':')[1]}, '127.0.0.1')
+        .on('error', () => {}).on('close', () => attack(input)).resume().write(input);
+    for (let i = 0; i < 100; i++) for (const input of ['', 'RSLT']) attack(input);
+    process.stdin.resume().on('end', () => process.exit());`;
+  const attacker = spawn(process.execPath, ['-e', code], { env: {} });
+  onTestFinished(() => void attacker.kill());
+  const countEvicted = (): number => host.counter('refused.too-many-handshakes');
+  await until(() => countEvicted() > 100, 'the host is full');
+  const member = await openTestPeer(2);
+  member.setPeers(host);
+  await waitUntilConnected(host, member);
+  const evicted = countEvicted();
+  await until(() => countEvicted() > evicted + 100, 'the flood goes on');
+  expect(host.counter('refused.other-account')).toBeGreaterThan(0);
+  // An attacker that passed the check would overflow the pending handshakes.
+  expect(host.counter('evicted.too-many-handshakes')).toBe(0);
 });
