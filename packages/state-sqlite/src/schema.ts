@@ -53,6 +53,9 @@ export function ownStatement(db: Database.Database, source: string): Database.St
   return statement;
 }
 
+/** Makes `ownStatement` prepare its statements again. */
+export const forgetOwnStatements = (db: Database.Database): void => void statementsByDb.delete(db);
+
 export const readSchema = (db: Database.Database): SchemaEntry[] =>
   ownStatement(
     db,

@@ -132,11 +132,11 @@ export class SqliteStore implements Store {
     const result = this.#execute(sql, values, (statement, isData) =>
       // A write reports some violations only after its last row.
       statement.reader && statement.readonly
-        ? statement.get(...values)
+        ? readRow(statement.get(...values))
         : this.#readAll(statement, values, isData),
     );
     const row: unknown = Array.isArray(result) ? result[0] : result;
-    return readRow(typeof row === 'number' ? undefined : row) as Row | undefined;
+    return (typeof row === 'number' ? undefined : row) as Row | undefined;
   }
 
   /** Runs one statement, and returns all of its rows. */
@@ -145,7 +145,7 @@ export class SqliteStore implements Store {
     const rows = this.#execute(sql, values, (statement, isData) =>
       this.#readAll(statement, values, isData),
     );
-    return typeof rows === 'number' ? [] : (rows.map(readRow) as Row[]);
+    return typeof rows === 'number' ? [] : (rows as Row[]);
   }
 
   /** Runs statements that are separated by semicolons, such as those of a migration. */
@@ -294,7 +294,7 @@ export class SqliteStore implements Store {
 
   /** Covers the text, the parameters and the changed row count of each write since `begin`. */
   writeChecksum(): number {
-    return this.#connected().runner.writeChecksum;
+    return this.#connected().runner.updateChecksum();
   }
 
   /** Keeps the changes of a call. */
@@ -483,7 +483,7 @@ function readRows(cursor: Iterable<unknown>): unknown[] {
     for (const name in row) bytes += cellBytes + ((row[name] as string | null)?.length ?? 0);
     if (bytes > resultBytesMax)
       throw unsupportedError('a result of over 256 MiB', 'read it in parts, with LIMIT');
-    rows.push(row);
+    rows.push(readRow(row));
   }
   return rows;
 }

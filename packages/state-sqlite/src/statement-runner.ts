@@ -7,6 +7,7 @@ import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
 import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
 import {
+  forgetOwnStatements,
   holdsRows,
   ownStatement,
   quote,
@@ -27,6 +28,12 @@ interface Prepared extends StatementFacts {
   /** The successful runs within a savepoint, outside migrations. */
   writeCount: number;
   needsSavepoint: boolean;
+}
+
+interface LastWrite {
+  readonly prepared: Prepared;
+  readonly values: readonly unknown[];
+  result: unknown;
 }
 
 /** Executes a statement. For a write, returns its rows, or how many rows it has changed. */
@@ -60,13 +67,16 @@ export class StatementRunner {
   #hasCachedChanges = false;
   /** True while the savepoint of a statement is open. */
   #isInStatement = false;
+  /** True while a statement runs, and after a stack overflow or the time limit has ended one. */
+  #mayBeInterrupted = false;
   /** The rows that are being read. Until they end, the connection accepts no other statement. */
   cursor: Iterator<unknown> | undefined;
   isMigrating = false;
   /** True if a statement has written since `begin`. */
   hasWritten = false;
-  /** The checksum of the statements that have written since `begin`. */
-  writeChecksum = 0;
+  #writeChecksum = 0;
+  /** A write that has taken effect, and that `#writeChecksum` does not include yet. */
+  #lastWrite: LastWrite | undefined;
 
   constructor(db: Database.Database) {
     this.#db = db;
@@ -80,13 +90,14 @@ export class StatementRunner {
   begin(): void {
     this.own('SAVEPOINT handler').run();
     this.#hasCachedChanges = this.hasWritten = false;
-    this.writeChecksum = 0;
+    this.#writeChecksum = 0;
+    this.#lastWrite = undefined;
   }
 
   /** Discards the changes since `begin`. The time limit may have ended a statement anywhere. */
   rollBack(): void {
-    this.closeCursor();
     this.#isInStatement = this.hasWritten = false;
+    this.undoFailedStatement();
     this.#rollBackTo('handler');
   }
 
@@ -101,9 +112,16 @@ export class StatementRunner {
    */
   undoFailedStatement(): void {
     this.closeCursor();
+    // At a statement's first row, the driver compiles a function that builds rows. If that is
+    // interrupted, the next run of the statement calls a null pointer.
+    if (this.#mayBeInterrupted) {
+      this.#prepared.clear();
+      forgetOwnStatements(this.#db);
+    }
+    this.#mayBeInterrupted = true;
     // A fault of the disk may have ended the whole transaction.
     if (this.#isInStatement && this.#db.inTransaction) this.#rollBackTo('statement');
-    this.#isInStatement = false;
+    this.#isInStatement = this.#mayBeInterrupted = false;
   }
 
   #rollBackTo(savepoint: 'handler' | 'statement'): void {
@@ -118,53 +136,79 @@ export class StatementRunner {
     this.own(`RELEASE ${savepoint}`).run();
   }
 
-  /** Passes the statement to `use`. If this throws, the statement has had no effect. */
+  /**
+   * Passes the statement to `use`. If this throws, the statement has had no effect. Any later call
+   * can overflow the stack and throw, so `use` must return the finished result.
+   */
   run<T>(source: string, values: readonly unknown[], use: Execute<T>): T {
     this.undoFailedStatement();
-    const prepared = this.#prepare(source);
+    this.updateChecksum();
+    this.#mayBeInterrupted = true;
+    let result: T;
+    try {
+      const prepared = this.#prepare(source);
+      chargeSteps(statementSteps);
+      if (prepared.statement.readonly) result = chargeRows(use(prepared.statement, false));
+      else {
+        const write: LastWrite = { prepared, values, result: undefined };
+        write.result = result = this.#write(prepared, values, use);
+        this.#lastWrite = write;
+      }
+    } catch (error) {
+      this.#mayBeInterrupted = error instanceof RangeError;
+      this.undoFailedStatement();
+      throw error;
+    }
+    this.#mayBeInterrupted = false;
+    try {
+      // Do this now, because the handler may change a buffer that it has bound.
+      this.updateChecksum();
+    } catch {
+      // The stack is full, but the write cannot be undone. It remains in `#lastWrite`.
+    }
+    return result;
+  }
+
+  #write<T>(prepared: Prepared, values: readonly unknown[], use: Execute<T>): T {
     const { kind, statement } = prepared;
-    chargeSteps(statementSteps);
-    if (statement.readonly) return chargeRows(use(statement, false));
     this.hasWritten = true;
     // A migration has foreign keys off, so it runs another program than the one that was analyzed.
-    if (!prepared.needsSavepoint && !this.isMigrating)
-      return this.#addToChecksum(prepared, values, use(statement, true));
+    if (!prepared.needsSavepoint && !this.isMigrating) return use(statement, true);
     const changesSchema = kind !== 'data' && kind !== 'pragma';
     const hasFullText = this.#fullTextTables.length > 0;
     const mayConfigure = hasFullText && (prepared.namesRank || this.#hasTriggerWithRank);
     this.#hasCachedChanges ||= changesSchema || mayConfigure;
     this.own('SAVEPOINT statement').run();
     this.#isInStatement = true;
-    try {
-      // A connection learns the version of an FTS5 table's settings only from a read, and forgets
-      // it whenever SQLite reloads the schema. A `rebuild` would then store the version 0.
-      for (const read of this.#fullTextReads) read.get();
-      if (kind === 'alter') this.#dropRowIdTriggers();
-      const result = use(statement, kind === 'data');
-      // A savepoint makes FTS5 write what it has buffered. Its segments then depend only on the
-      // statements, and its errors belong to this one.
-      if (hasFullText || changesSchema) this.own('SAVEPOINT flush').run();
-      if (changesSchema) this.reloadSchema();
-      if (this.#rowIdChecks.some((check) => check.get())) throw largestRowIdError();
-      if (prepared.addsColumn) this.#checkAddedColumn(source);
-      const hasChecks = hasFullText || this.#rowIdChecks.length > 0;
-      if (!hasChecks && !this.isMigrating && ++prepared.writeCount === writesBeforeAnalysis)
-        prepared.needsSavepoint = !isUndoneOnError(statement, values);
-      this.own('RELEASE statement').run();
-      this.#isInStatement = false;
-      return this.#addToChecksum(prepared, values, result);
-    } catch (error) {
-      this.undoFailedStatement();
-      throw error;
-    }
+    // A connection learns the version of an FTS5 table's settings only from a read, and forgets
+    // it whenever SQLite reloads the schema. A `rebuild` would then store the version 0.
+    for (const read of this.#fullTextReads) read.get();
+    if (kind === 'alter') this.#dropRowIdTriggers();
+    const result = use(statement, kind === 'data');
+    // A savepoint makes FTS5 write what it has buffered. Its segments then depend only on the
+    // statements, and its errors belong to this one.
+    if (hasFullText || changesSchema) this.own('SAVEPOINT flush').run();
+    if (changesSchema) this.reloadSchema();
+    if (this.#rowIdChecks.some((check) => check.get())) throw largestRowIdError();
+    if (prepared.addsColumn) this.#checkAddedColumn(statement.source);
+    const hasChecks = hasFullText || this.#rowIdChecks.length > 0;
+    if (!hasChecks && !this.isMigrating && ++prepared.writeCount === writesBeforeAnalysis)
+      prepared.needsSavepoint = !isUndoneOnError(statement, values);
+    this.own('RELEASE statement').run();
+    this.#isInStatement = false;
+    return result;
   }
 
-  #addToChecksum<T>(prepared: Prepared, values: readonly unknown[], result: T): T {
+  /** Returns the checksum of the statements that have written since `begin`. */
+  updateChecksum(): number {
+    if (this.#lastWrite === undefined) return this.#writeChecksum;
+    const { prepared, result, values } = this.#lastWrite;
     const text = (prepared.text ??= analyzeText(prepared.statement.source));
     // RETURNING gives one row for each changed row.
     const changedRows = Array.isArray(result) ? result.length : Number(result);
-    this.writeChecksum = mixWrite(this.writeChecksum, { text, values, changedRows });
-    return result;
+    this.#writeChecksum = mixWrite(this.#writeChecksum, { text, values, changedRows });
+    this.#lastWrite = undefined;
+    return this.#writeChecksum;
   }
 
   #prepare(source: string): Prepared {
@@ -211,7 +255,7 @@ export class StatementRunner {
       .filter(({ sql }) => moduleOf(tokenize(sql ?? '')) === 'fts5')
       .map(({ name }) => name);
     this.#fullTextReads = this.#fullTextTables.map((name) =>
-      db.prepare(`SELECT 1 FROM ${quote(name)} WHERE rowid = 0`),
+      db.prepare(`SELECT 1 FROM ${quote(name)} WHERE rowid = 0`).pluck(),
     );
     this.#hasTriggerWithRank = false;
     for (const { sql, type } of this.#fullTextTables.length > 0 ? schema : []) {
@@ -231,7 +275,9 @@ export class StatementRunner {
       if (rowId === undefined) continue;
       const name = quote(table.name);
       const addCheck = (condition: string): number =>
-        this.#rowIdChecks.push(this.#db.prepare(`SELECT 1 FROM ${name} WHERE ${condition}`));
+        this.#rowIdChecks.push(
+          this.#db.prepare(`SELECT 1 FROM ${name} WHERE ${condition}`).pluck(),
+        );
       const owner = /^([^]*)_(data|idx|content|docsize|config)$/.exec(table.name)?.[1];
       // SQLite allows no triggers on its own tables, nor on those of FTS5.
       if (table.name === 'sqlite_sequence') addCheck(counterExcess);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { defineMachine, onDisk, testMachine } from '@rsl/machine';
 import { type SqlDatabase, SqliteStore } from '@rsl/state-sqlite';
 import { expect, onTestFinished, test } from 'vitest';
-import { createFolder } from '../fixture.ts';
+import { createFolder, TestStore } from '../fixture.ts';
 
 const overflow = (db: SqlDatabase, sql: string): unknown => [db.all(sql), overflow(db, sql)];
 
@@ -47,4 +47,48 @@ test.each(statements)('an overflow in a query leaves the database usable: %s', a
 test.each(statements)('an overflow in a command stops the machine: %s', async (sql) => {
   const { commands } = await start();
   await expect(commands.overflow(sql)).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
+});
+
+/** Calls `run` with ever more room on the stack, and returns once it has succeeded. */
+function runOnFullStack(run: () => unknown): void {
+  try {
+    runOnFullStack(run);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    run();
+  }
+}
+
+test('a statement whose first row has overflowed the stack can run again', () => {
+  const store = new TestStore();
+  store.command('CREATE TABLE t (n)');
+  const select = () => store.db.all('SELECT n FROM t');
+  store.db.begin();
+  // This prepares the statement. The driver compiles the code for its rows at the first one.
+  select();
+  store.db.run('INSERT INTO t VALUES (1)');
+  runOnFullStack(select);
+  expect(select()).toEqual([{ n: 1 }]);
+});
+
+// A frequent write runs without a savepoint.
+test.each([
+  ['a write', '', 1],
+  ['a write that returns rows', 'RETURNING rowid', 1],
+  ['a frequent write', '', 600],
+])('%s takes effect only if it returns, however full the stack is', (_, suffix, earlierWrites) => {
+  const insert = (db: SqlDatabase) =>
+    db.all(`INSERT INTO t VALUES (@bytes) ${suffix}`, { bytes: Uint8Array.of(1) });
+  const outcomeOf = (call: (run: () => unknown) => void) => {
+    const store = new TestStore();
+    const { db } = store;
+    store.command('CREATE TABLE t (bytes)');
+    db.begin();
+    for (let i = 0; i < earlierWrites; i += 1) insert(db);
+    // Each unused argument shifts the frames by one word.
+    for (let words = 0; words < 16; words += 1)
+      Reflect.apply(call, undefined, [() => insert(db), ...Array<number>(words).fill(0)]);
+    return { checksum: db.writeChecksum(), ...db.get('SELECT count(*) AS rows FROM t') };
+  };
+  expect(outcomeOf(runOnFullStack)).toEqual(outcomeOf((run) => run()));
 });
