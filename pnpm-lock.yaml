@@ -91,8 +91,8 @@ catalogs:
       specifier: 4.14.2
       version: 4.14.2
     better-sqlite3:
-      specifier: 13.3.0
-      version: 13.3.0
+      specifier: 13.0.3
+      version: 13.0.3
     birpc:
       specifier: 4.2.0
       version: 4.2.0
@@ -946,7 +946,7 @@ importers:
     dependencies:
       better-sqlite3:
         specifier: 'catalog:'
-        version: 13.3.0
+        version: 13.0.3
     devDependencies:
       '@rsl/core':
         specifier: workspace:*
@@ -3984,8 +3984,8 @@ packages:
     engines: {node: '>=6.0.0'}
     hasBin: true
 
-  better-sqlite3@13.3.0:
-    resolution: {integrity: sha512-74U2fwt8EbYpPXUCT3t3CyriLbUTgmrq9PTy1hAREYErxLl70E20cC1vu/p7xCFLgEta6QjDJX8KadwH8aiIcA==}
+  better-sqlite3@13.0.3:
+    resolution: {integrity: sha512-RbOBxmLBG8uvFUc15X9+9SFemKcQ0WBuISBVkpuiaUB2qblC8UWlHEjdWVoZ8AdhSwmoEgsiXKfopX0CQxaACQ==}
     engines: {node: '>=22'}
 
   bignumber.js@9.3.1:
@@ -8421,7 +8421,7 @@ snapshots:
 
   baseline-browser-mapping@2.11.47: {}
 
-  better-sqlite3@13.3.0:
+  better-sqlite3@13.0.3:
     dependencies:
       node-addon-api: 8.9.2
 

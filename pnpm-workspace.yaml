@@ -94,7 +94,8 @@ catalog:
   acorn: 8.19.2
   acorn-walk: 8.3.5
   axe-core: 4.14.2
-  better-sqlite3: 13.3.0
+  # The last with SQLite 3.53, on which released logs replay; see packages/state-sqlite/README.md.
+  better-sqlite3: 13.0.3
   birpc: 4.2.0
   bull: 4.16.5
   bullmq: 6.9.14

@@ -24,6 +24,7 @@ export interface TableLayout {
   readonly primaryKey: readonly string[];
   /** The generated columns that are computed when they are read. */
   readonly computed: readonly string[];
+  readonly notNull: readonly string[];
 }
 
 /**
@@ -71,7 +72,7 @@ export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
 
 /** Throws if the rows of the table could not be saved. */
 export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): TableLayout {
-  type Column = { name: string; type: string; pk: number; hidden: number };
+  type Column = { name: string; type: string; pk: number; notnull: number; hidden: number };
   const columns = ownStatement(db, 'SELECT * FROM pragma_table_xinfo(?)').all(name) as Column[];
   if (columns.length > columnsMax) {
     const advice = `split it into tables of at most ${columnsMax} columns`;
@@ -91,6 +92,7 @@ export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): 
     nonNumeric: namesOf(({ hidden, type }) => hidden === 0 && !/INT|REAL|FLOA|DOUB/i.test(type)),
     primaryKey: namesOf(({ pk }) => pk > 0),
     computed: namesOf(({ hidden }) => hidden === 2),
+    notNull: namesOf(({ notnull }) => notnull === 1),
   };
 }
 

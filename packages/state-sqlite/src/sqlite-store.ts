@@ -36,7 +36,7 @@ interface Connection {
 }
 
 /** Another version may choose other query plans, and so return rows in another order. */
-const sqliteVersion = '3.55.0';
+const sqliteVersion = '3.53.4';
 /** The driver takes SQLite's limit on lengths from V8, and SQLITE_TOOBIG fails a statement. */
 const stringLengthMax = 2 ** 29 - 24;
 /** Bounds the rows of one statement, which may be endless, long before they fill the heap. */

@@ -2,6 +2,7 @@
  * Runs the application's statements so that their effects depend only on the database's contents,
  * and not on what this connection has done since it was opened.
  */
+import { ApplicationError } from '@rsl/core';
 import { chargeScan, chargeSteps, findLimitError } from '@rsl/machine/internal';
 import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
@@ -227,15 +228,24 @@ export class StatementRunner {
     return prepared;
   }
 
-  /** A load computes the column for each row, which ALTER TABLE does not. */
+  /** A load computes and checks the column for each row, which ALTER TABLE does not. */
   #checkAddedColumn(source: string): void {
     const db = this.#db;
     const tokens = tokenize(source);
     const altered = withoutQuotes(tokens[syntaxOf(tokens[3]) === '.' ? 4 : 2]?.text ?? '');
     for (const table of readSchema(db).filter(holdsRows)) {
       if (withoutQuotes(table.name) !== altered) continue;
-      for (const column of readLayout(db, table).computed)
-        db.prepare(`SELECT count(${column}) FROM ${quote(table.name)}`).get();
+      const { computed, notNull } = readLayout(db, table);
+      const select = (what: string): unknown =>
+        db
+          .prepare(`SELECT ${what} FROM ${quote(table.name)} LIMIT 1`)
+          .pluck()
+          .get();
+      for (const column of computed) select(`count(${column})`);
+      // All rows have the default. The planner would assume that `IS NULL` is false.
+      const column = notNull.find((one) => select(one) === null);
+      if (column !== undefined)
+        throw new ApplicationError('constraint', `the NOT NULL column ${column} defaults to NULL`);
     }
   }
 

@@ -112,7 +112,7 @@ test('a NOT NULL column whose default is NULL is refused', () => {
   const store = createStore();
   for (const value of ['-NULL', '(CAST(NULL AS TEXT))']) {
     const result = store.command(`ALTER TABLE main."T" ADD b NOT NULL DEFAULT ${value}`);
-    expect(result).toMatchObject({ code: 'sql', message: expect.stringContaining('NOT NULL') });
+    expect(result).toMatchObject({ code: 'constraint' });
   }
   expect(store.command('ALTER TABLE t ADD b NOT NULL DEFAULT 0')).toEqual([[]]);
 });
