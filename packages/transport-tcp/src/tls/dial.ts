@@ -61,12 +61,18 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
 }
 
 const plaintextReplyCodes = /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/;
+/**
+ * The codes with which a certificate is rejected, such as `CERT_SIGNATURE_FAILURE`. If the other
+ * end's signature of the handshake is invalid, Deno reports one of these instead of an `ERR_SSL_`
+ * code. Which one depends on what else is wrong with the certificate.
+ */
+const certificateCodes =
+  /CERT|^INVALID_(CA|PURPOSE)$|LEAF_SIGNATURE|PATH_LENGTH_EXCEEDED|UNHANDLED_CRITICAL_EXTENSION/;
 
 /** Replaces an OpenSSL error with a readable error. Returns other errors unchanged. */
 export function explainTlsError(error: NodeJS.ErrnoException): Error {
   const { code = '' } = error;
-  // Deno reports an invalid handshake signature as UNABLE_TO_VERIFY_LEAF_SIGNATURE.
-  if (!code.startsWith('ERR_SSL_') && code !== 'UNABLE_TO_VERIFY_LEAF_SIGNATURE') return error;
+  if (!code.startsWith('ERR_SSL_') && !certificateCodes.test(code)) return error;
   const description = plaintextReplyCodes.test(code)
     ? 'the other end answered the TLS handshake in plaintext; set the tls option on both ends'
     : `TLS failed (${code})`;
