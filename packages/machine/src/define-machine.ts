@@ -1,4 +1,5 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
+import util from 'node:util';
 import {
   type CommandCodec,
   InvalidOptionError,
@@ -166,7 +167,7 @@ export function defineMachine(given: object): Machine {
   if (countsInTick.size === 0) void Promise.resolve().then(() => countsInTick.clear());
   const place = { module, index: count(counts, module), indexInTick: count(countsInTick, module) };
   // Not enumerable: for `{ ...machine, create }`, a node would load the module and skip `create`.
-  const source = { value: place };
+  const source = { value: { ...place, callers: listCallers() } };
   return Object.freeze(Object.defineProperty({ ...machineOf(definition) }, 'source', source));
 }
 
@@ -177,7 +178,13 @@ export interface MachineSource {
   readonly index: number;
   /** How many of those in the same tick, which is how long one evaluation of a module lasts. */
   readonly indexInTick: number;
+  /** The path or URL of each script on the stack, innermost first. Shows what loaded the module. */
+  readonly callers: readonly string[];
 }
+
+/** 200 is the most that Node allows. Another runtime may lack the function. */
+const listCallers = (): string[] =>
+  util.getCallSites?.(200, { sourceMap: false }).map(({ scriptName }) => scriptName) ?? [];
 
 const counts = new Map<string, number>();
 const countsInTick = new Map<string, number>();

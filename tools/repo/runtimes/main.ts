@@ -80,6 +80,7 @@ async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {
   const checks: Record<string, () => unknown> = {
     'quick start': () => checkServersAndClient(launcher, [(apples += 2), (apples += 2)]),
     deploys: () => checkDeploys(launcher),
+    TypeScript: () => run(executable, [...args, 'typescript.mjs'], cwd),
     simulation: () => run(executable, [...testArgs, './stock-test.mjs'], cwd),
     ...(name === 'node' && { 'permission model': () => checkPermissionModel(launcher) }),
     ...(name !== 'node' && {

@@ -84,7 +84,7 @@ async function importNodePackage(file: string): Promise<object> {
  * Acts like `import(specifier)` in the file `importer`, with this process's export conditions and
  * loaders. Node's documented ways to do that need a flag or print a warning.
  */
-function importFrom(importer: string, specifier: string): Promise<object> {
+export function importFrom(importer: string, specifier: string): Promise<object> {
   const module = new Module(importer) as Module & { _compile(code: string, file: string): void };
   module._compile('module.exports = (specifier) => import(specifier);', `${importer}.cjs`);
   return (module.exports as (specifier: string) => Promise<object>)(specifier);

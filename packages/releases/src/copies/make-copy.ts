@@ -15,6 +15,7 @@ import { bundlerAdvice, type Copy, moduleError, nodeMajor, startsNodeProblem } f
 import { startEsbuild } from './dependencies.ts';
 import { replaceFileLoaders } from './file-loaders.ts';
 import { completeSourceMap } from './source-map.ts';
+import { TypeStripping } from './type-stripping.ts';
 
 export interface MadeCopy {
   readonly copy: Omit<Copy, 'needs'>;
@@ -51,7 +52,7 @@ async function runEsbuild(
   let esbuild: typeof Esbuild | undefined;
   try {
     esbuild = startEsbuild();
-    return await new CopyMaker(esbuild, file, external).make(machine);
+    return await new CopyMaker(esbuild, file, machine, external).make();
   } catch (cause) {
     throw cause instanceof RslError ? cause : esbuildError(file, cause);
   } finally {
@@ -63,21 +64,29 @@ class CopyMaker {
   readonly #esbuild: typeof Esbuild;
   readonly #sources: Sources;
   readonly #bundler: Bundler;
+  readonly #machine: MachineSource;
   readonly #external: readonly string[];
 
-  constructor(esbuild: typeof Esbuild, file: string, external: readonly string[]) {
+  constructor(
+    esbuild: typeof Esbuild,
+    file: string,
+    machine: MachineSource,
+    external: readonly string[],
+  ) {
     this.#esbuild = esbuild;
     this.#sources = new Sources(file);
-    this.#bundler = new Bundler(esbuild, this.#sources, external);
+    const stripping = new TypeStripping(file, machine.callers);
+    this.#bundler = new Bundler(esbuild, this.#sources, stripping, external);
+    this.#machine = machine;
     this.#external = external;
   }
 
-  async make(machine: MachineSource): Promise<MadeCopy> {
+  async make(): Promise<MadeCopy> {
     const sources = this.#sources;
     const bundle = await this.#bundler.bundle().catch((cause: unknown) => this.#fail(cause));
     await this.#checkModule();
     this.#checkComplete(bundle);
-    const index = await this.#findIndex(machine);
+    const index = await this.#findIndex(this.#machine);
     const checks = await this.#compileChecks();
     const copy = {
       id: releaseIdOf(bundle, { checks, index }, sources),

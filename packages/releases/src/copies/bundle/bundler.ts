@@ -2,6 +2,8 @@
 import { basename, extname, join, relative, resolve, sep } from 'node:path';
 import type * as Esbuild from 'esbuild';
 import { ownProcessRequest, requestOf, variables } from '../copy.ts';
+import type { TypeStripping } from '../type-stripping.ts';
+import { asCompilerReads, asNodeStrips } from './compiler-options.ts';
 import { type Import, ImportGraph } from './import-graph.ts';
 import { findChecks, findPackageChecks } from './insert-checks.ts';
 import { insertText } from './insert-text.ts';
@@ -72,19 +74,35 @@ export class Bundler {
   readonly undeclaredCaches = new Map<string, readonly string[]>();
   readonly #esbuild: typeof Esbuild;
   readonly #sources: Sources;
+  readonly #stripping: TypeStripping;
   readonly #external: readonly string[];
   /** The folder of a file that makes each request for an external package. */
   readonly #folders = new Map<string, string>();
+  /** Whether imports are resolved with the `paths` of tsconfig.json. */
+  #usesAliases = true;
 
-  constructor(esbuild: typeof Esbuild, sources: Sources, external: readonly string[]) {
+  constructor(
+    esbuild: typeof Esbuild,
+    sources: Sources,
+    stripping: TypeStripping,
+    external: readonly string[],
+  ) {
     this.#esbuild = esbuild;
     this.#sources = sources;
+    this.#stripping = stripping;
     this.#external = external;
   }
 
   /** Rejects with esbuild's `BuildFailure`. */
   async bundle(): Promise<Bundle> {
-    const first = await this.#build([]);
+    this.#usesAliases = !(await this.#stripping.appliesTo(this.#sources.module));
+    const first = await this.#build([]).catch((error: Partial<Esbuild.BuildFailure>) => {
+      const isUnresolved = error.errors?.some(({ text }) => text.startsWith('Could not resolve'));
+      if (this.#usesAliases || isUnresolved !== true) throw error;
+      // Node has no aliases, but the program may resolve them with a hook.
+      this.#usesAliases = true;
+      return this.#build([]);
+    });
     const redirects = first.graph.redirectDuplicates();
     return redirects.length === 0 ? first : this.#build(redirects);
   }
@@ -115,6 +133,7 @@ export class Bundler {
     const targets = new Set(redirects.map(({ file }) => file));
     const { metafile, outputFiles, warnings } = await this.#esbuild.build({
       ...commonOptions,
+      ...(!this.#usesAliases && asNodeStrips),
       // As an entry point, the module would need code for its exports.
       stdin: { contents: `import ${JSON.stringify(`./${basename(module)}`)}`, resolveDir: folder },
       entryPoints: Array.from(targets, (file, i) => ({ in: file, out: `rsl-unused-${i}` })),
@@ -182,6 +201,7 @@ export class Bundler {
     }
     // Unlike a transform, a build reads the file's tsconfig.json.
     const options = {
+      ...((await this.#stripping.appliesTo(file)) ? asNodeStrips : asCompilerReads(file)),
       entryPoints: [file],
       outfile: `${file}.js`,
       write: false,

@@ -56,6 +56,13 @@ export class ImportGraph {
     // Leave out as little of the application's own code as possible.
     const entry = entries.find((one) => !sources.isOwn(one.file)) ?? entries.at(-1);
     const imports = `\nThe chain of imports is ${names.join(' > ')}.`;
+    const ofTypes = chain.find((one) =>
+      importsOnlyTypes(sources.read(one.importer), one.specifier),
+    );
+    if (ofTypes !== undefined) {
+      const advice = 'write `type { X }` instead';
+      return `${imports} \`{ type X }\` still runs ${ofTypes.specifier}; ${advice}.`;
+    }
     if (entry === undefined) return imports;
     const name = packageNameOf(entry.specifier) ?? sources.packageOf(entry.file).name;
     const list = [...external, name].map((one) => `'${one}'`).join(', ');
@@ -104,4 +111,11 @@ export class ImportGraph {
       }),
     );
   }
+}
+
+/** True if `text` names `specifier` once, in a statement such as `import { type X } from`. */
+function importsOnlyTypes(text: string, specifier: string): boolean {
+  const [before = '', ...rest] = text.split(new RegExp(`['"]${RegExp.escape(specifier)}['"]`));
+  const names = /\b(?:import|export)\s*\{([^{}]+)\}\s*from\s*$/.exec(before)?.[1]?.split(',');
+  return rest.length === 1 && names?.every((name) => /^\s*(type\s|$)/.test(name)) === true;
 }
