@@ -13,7 +13,7 @@ import {
   type SocketLike,
   withHostLookup,
 } from '@rsl/peering';
-import { findOtherListener } from './accounts/other-account.ts';
+import { findOtherListener, type OtherListener } from './accounts/other-account.ts';
 import { peerMagic } from './protocol-detector.ts';
 import type { Security } from './security-options.ts';
 import { dialMember, explainTlsError } from './tls/dial.ts';
@@ -150,18 +150,21 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   /**
-   * Calls `open`, unless another account has taken the port. Till then, nothing is read, and only
+   * Calls `open`, unless another account may have the port. Till then, nothing is read, and only
    * the constant start of a peer's hello is sent, because the rest contains a secret. That start
    * keeps a flooded listener from evicting the connection as silent.
    */
   #checkAccount(socket: Socket, open: () => void): void {
     socket.write(peerMagic);
     this.#bytesSentAhead = peerMagic.length;
-    const onFound = (uid: number | undefined): void => {
+    const onFound = (other: OtherListener | undefined): void => {
       if (this.#isClosed) return;
-      if (uid !== undefined) return this.#fail(new DialError('other-account', takenMessage(uid)));
+      if (other === 'unlisted') return this.#fail(new DialError('closed', unlistedMessage));
+      if (typeof other === 'number')
+        return this.#fail(new DialError('other-account', takenMessage(other)));
       socket.resume();
-      open();
+      // After a reset, the next read fails the dial, and shows whether another program answered.
+      if (other !== 'reset') open();
     };
     findOtherListener(socket.pause()).then(onFound, (error: Error) => this.#fail(error));
   }
@@ -200,5 +203,9 @@ export class DialedSocket extends EventEmitter implements SocketLike {
 const takenMessage = (uid: number): string =>
   `the port belongs to another account (user ID ${uid}); stop that process, ` +
   'run all members under one account, or start them with tls or allowPlaintext';
+
+const unlistedMessage =
+  'the listener has closed or is not on this machine, so its account is unknown; ' +
+  'if the port is forwarded, start the members with tls or allowPlaintext';
 
 const earlyDataMessage = 'not an RSL server: it sent data before the handshake';

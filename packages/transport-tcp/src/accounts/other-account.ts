@@ -72,10 +72,18 @@ async function checkCaller(socket: Socket): Promise<boolean> {
   return account === 'unlisted' || (account !== 'unavailable' && !isTrusted(account));
 }
 
-/** Resolves with the user ID of the other account that a dialed socket has reached, if any. */
-export async function findOtherListener(socket: Socket): Promise<number | undefined> {
-  const ends = process.platform === 'linux' ? localEndsOf(socket) : undefined;
-  if (ends === undefined) return undefined;
+/** A user ID, or the reason why a listener's account is unknown. */
+export type OtherListener = number | 'reset' | 'unlisted';
+
+/**
+ * Resolves with undefined if a dialed socket has reached the process's own account or root, or if
+ * the system cannot tell. A listener that has closed is not trusted, because that hides its account
+ * while its output can still be read.
+ */
+export async function findOtherListener(socket: Socket): Promise<OtherListener | undefined> {
+  if (process.platform !== 'linux') return undefined;
+  const ends = localEndsOf(socket);
+  if (ends === undefined) return isReset(socket) ? 'reset' : undefined;
   const [ip, port] = ends.other;
   // Until the connection is accepted, it belongs to the socket that listens on the port.
   const hosts = [ip, ...(isIPv4(ip.replace(/^::ffff:/, '')) ? ['0.0.0.0'] : []), '::'];
@@ -84,5 +92,6 @@ export async function findOtherListener(socket: Socket): Promise<number | undefi
   const account = await findAccount(socket, [...keys, ...listeners], (rows) =>
     keys.some((key) => rows.get(key)?.isOpen),
   );
-  return typeof account === 'number' && !isTrusted(account) ? account : undefined;
+  if (account === 'unlisted') return isReset(socket) ? 'reset' : account;
+  return account === 'unavailable' || isTrusted(account) ? undefined : account;
 }
