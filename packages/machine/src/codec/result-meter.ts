@@ -20,7 +20,7 @@ const resultBytesMin = 4 * 1024 * 1024;
 /** Encoding takes far longer for a token than for 8 bytes of text, so bytes do not bound time. */
 const slotTokensMax = 1024 * 1024;
 /** An error's message may differ between runtimes, so it is shortened instead of counted. */
-const errorTextLengthMax = 4_096;
+export const errorTextLengthMax = 4_096;
 /** Once a slot's messages have this length together, further ones are cut short. */
 const slotMessagesLengthMax = 1024 * 1024;
 const shortTextLength = 64;

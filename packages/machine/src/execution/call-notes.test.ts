@@ -61,6 +61,18 @@ test('a long error code counts towards the size of the notes', () => {
   expect(notes?.bytes).toBeGreaterThan(100_000);
 });
 
+// Each note holds a copy of its code, and packing throws at 4 GiB.
+test('the error code of a timer or hook is cut to 4,096 characters, like that of a command', () => {
+  const code = 'x'.repeat(1_000_000);
+  const notes = notesOf((slot) => {
+    slot.addTimer(timerWith(undefined), code);
+    slot.addHook('sessionEnded', '3.0', code);
+  });
+  expect(notes?.bytes).toBeLessThan(10_000);
+  const error = code.slice(0, 4_096);
+  expect(notes?.describe([])).toMatchObject({ commands: [{ error }], hooks: [{ error }] });
+});
+
 // No command can free them, so in the heap they would take the room of the state.
 test.each<[string, (notes: CallLog['notes'], i: number) => void]>([
   ['timers', (notes, i) => notes.addTimer(timerWith({ order: i }), undefined)],

@@ -2,6 +2,7 @@
 import { copyBytes } from '@rsl/bytes';
 import type { ExecutedHook, SlotNotes } from '@rsl/core';
 import type { ExecutedCall, MachineCodec } from '../codec/machine-codec.ts';
+import { errorTextLengthMax } from '../codec/result-meter.ts';
 import { packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
 import { payloadOf, type WorkItem } from '../work/work-item.ts';
@@ -16,17 +17,21 @@ type Note =
 
 const itemsPerNote: Note['length'] = 4;
 
+/** A handler can throw a code of any length, and each note holds its own copy. */
+const shortenCode = (code: string | undefined): string | undefined =>
+  code?.slice(0, errorTextLengthMax);
+
 /** Collects the notes while the slot executes. */
 export class CallNotes {
   /** The items of all notes in one array, which encodes faster than an array per note. */
   readonly #items: unknown[] = [];
 
   addTimer({ name, payload }: WorkItem, error: string | undefined): void {
-    this.#items.push(kinds.timer, name, payload, error);
+    this.#items.push(kinds.timer, name, payload, shortenCode(error));
   }
 
   addHook(name: ExecutedHook['name'], args: unknown, error: string | undefined): void {
-    this.#items.push(kinds.hook, name, args, error);
+    this.#items.push(kinds.hook, name, args, shortenCode(error));
   }
 
   /** `command` is an index in the slot's batch, and `call` an index in that command. */
