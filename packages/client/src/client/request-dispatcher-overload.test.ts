@@ -98,13 +98,13 @@ test('refuses nothing, and leaves a replica that answers only pings', async () =
   expect(replicas.all.length).toBeGreaterThan(1);
 });
 
-test('does not replace refused commands at once', async () => {
+test('replaces refused commands only after a while, and with one command', async () => {
   const { countSent, sendLate, wait } = await createNearFixture(100);
   for (let sequence = countSent(); sequence > 0; sequence -= 1) sendLate(sequence);
   await wait(200);
   expect(countSent()).toBe(0);
   await wait(100);
-  expect(countSent()).toBe(16);
+  expect(countSent()).toBe(1);
 });
 
 test("sends each command with its caller's remaining time", async () => {
@@ -125,7 +125,7 @@ test('resends a command that the replica finds late only if it may have executed
   takeCommands(replica);
   sendLate(1);
   sendLate(2);
-  await wait(40);
+  await wait(300); // The refused command keeps its place in the window for a while.
   expect(outcomes).toEqual(['x: RSL_OVERLOADED']);
   expect(takeCommands(replica)).toEqual(['5.2 after 1, 2: x']);
 });

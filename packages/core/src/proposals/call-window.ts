@@ -39,6 +39,11 @@ export class CallWindow {
    * trips to fill a long link.
    */
   startSize = 0;
+  /**
+   * Replaces `startSize` and `sizeMin` with one unit. Those of many senders add up, and refusing
+   * them would keep the receiver from reading its input in time.
+   */
+  isReceiverOverloaded = false;
   readonly #options: CallWindowOptions;
   readonly #marks: Mark[] = [];
   /** The marks' clock is behind the real one by this much. */
@@ -108,7 +113,9 @@ export class CallWindow {
     const answered = mark === undefined ? 0 : this.#answered - mark.answered;
     const refused = mark === undefined ? 0 : this.#refused - mark.refused;
     const startSize = nowMs - this.#fullSinceMs < 2 * periodMs ? this.startSize : 0;
-    const size = sizeMin * (queueMs / queueMsMax) + Math.max(answered, startSize);
+    const size = this.isReceiverOverloaded
+      ? 1 + answered
+      : sizeMin * (queueMs / queueMsMax) + Math.max(answered, startSize);
     const room = size - refused - inFlight;
     if (room <= 0) this.#fullSinceMs = Math.min(this.#fullSinceMs, nowMs);
     return room;

@@ -8,6 +8,10 @@
  * A late call shows how many calls can be sent in that time. For the length of its timeout, or
  * until the queue is empty, calls that are no more patient are refused at once if half as many wait
  * ahead of them. Otherwise every retry would wait again, and outlast the overload by far.
+ *
+ * A receiver that refuses a call as late is *overloaded* until that call's deadline, and for as
+ * long as it answers while calls are late here. Calls then wait there too, so waiting here counts
+ * double. Pauses count as well, because one of many senders gets answers only rarely.
  */
 import { OverloadedError, type RslError } from '../errors/errors.ts';
 
@@ -51,6 +55,9 @@ export class LateCalls {
   /** The number of calls that have left the queue to be executed. The queue's owner counts them. */
   sentCount = 0;
   #hasNewAnswer = false;
+  /** The time of the last check that followed an answer. */
+  #answeredAtMs = -Infinity;
+  #overloadedUntilMs = -Infinity;
   #checkedAtMs = -Infinity;
   /** The time from the previous check to the current one. */
   #pauseMs = 0;
@@ -61,6 +68,20 @@ export class LateCalls {
 
   onAnswer(): void {
     this.#hasNewAnswer = true;
+  }
+
+  /** The receiver has refused a call with this deadline as late. */
+  onRefusal(deadlineMs: number): void {
+    this.#hasNewAnswer = true;
+    this.#prolongOverload(deadlineMs);
+  }
+
+  #prolongOverload(untilMs: number): void {
+    this.#overloadedUntilMs = Math.max(this.#overloadedUntilMs, untilMs);
+  }
+
+  isReceiverOverloaded(nowMs: number): boolean {
+    return nowMs < this.#overloadedUntilMs;
   }
 
   /** Until when calls are refused at once if too many wait ahead of them, or 0. */
@@ -104,8 +125,9 @@ export class LateCalls {
   }
 
   #tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
-    if (!this.#hasNewAnswer || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs)
-      return false;
+    const isPausing = !this.#hasNewAnswer && !this.isReceiverOverloaded(nowMs);
+    if (isPausing || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs) return false;
+    if (this.#hasNewAnswer) this.#answeredAtMs = nowMs;
     this.#hasNewAnswer = false;
     this.#pauseMs = nowMs - this.#checkedAtMs;
     this.#checkedAtMs = nowMs;
@@ -126,7 +148,10 @@ export class LateCalls {
     const { longestPauseMs, sentCount, sinceMs } = call.wait;
     const timeMs = deadlineMs - sinceMs;
     const limit = this.#limit;
-    if (isHopeless || isLate(sinceMs + longestPauseMs, deadlineMs, nowMs, this.#roundTripMs)) {
+    const startMs = sinceMs + longestPauseMs;
+    const extraMs = this.isReceiverOverloaded(nowMs) ? nowMs - startMs : 0;
+    if (isHopeless || isLate(startMs, deadlineMs, nowMs + extraMs, this.#roundTripMs)) {
+      if (this.isReceiverOverloaded(nowMs)) this.#prolongOverload(this.#answeredAtMs + timeMs);
       if (limit === undefined || canShareDeadline(timeMs, limit.timeMs))
         this.#limit = {
           timeMs,

@@ -31,6 +31,7 @@ export class SendGate {
 
   /** Returns how many more calls may be sent. Call it only while `next` waits. */
   pollRoom(inFlightCount: number, next: WaitingCall, nowMs: number): number {
+    this.#window.isReceiverOverloaded = this.lateCalls.isReceiverOverloaded(nowMs);
     return Math.ceil(this.#window.pollRoom(inFlightCount, next.deadlineMs - nowMs, nowMs));
   }
 
@@ -40,10 +41,10 @@ export class SendGate {
     this.lateCalls.onAnswer();
   }
 
-  /** The replica has refused these calls as late. */
-  onRefused(count: number, nowMs: number): void {
+  /** The replica has refused these calls, which have this deadline, as late. */
+  onRefused(count: number, nowMs: number, deadlineMs: number): void {
     this.#window.onRefused(count, nowMs);
-    this.lateCalls.onAnswer();
+    this.lateCalls.onRefusal(deadlineMs);
   }
 
   /** Fails the late calls, and returns their number. Call on every tick. */

@@ -1,0 +1,45 @@
+/** Tests how a client's gate backs off while the replica refuses its calls as late. */
+import { expect, test } from 'vitest';
+import type { WaitingCall } from './late-calls.ts';
+import { SendGate } from './send-gate.ts';
+
+const timeoutMs = 2_000;
+
+/** Ticks without answers while one call waits. Returns how long it waited for a refusal. */
+function waitForRefusal(gate: SendGate, startMs: number): number | undefined {
+  const call: WaitingCall = { deadlineMs: startMs + timeoutMs };
+  const queue = { count: 1, list: () => [call], fail() {} };
+  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += 25)
+    if (gate.refuseLate(queue, startMs + waitedMs) > 0) return waitedMs;
+  return undefined;
+}
+
+test('a pause makes no call late unless the replica has refused one', () => {
+  const gate = new SendGate(12);
+  gate.onAnswered(1, 0);
+  expect(waitForRefusal(gate, 0)).toBeUndefined();
+});
+
+test('after a refusal, a call is late at a quarter of its timeout, even in a pause', () => {
+  const gate = new SendGate(12);
+  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
+  expect(waitForRefusal(gate, 0)).toBe(525);
+});
+
+test('a replica that stops answering counts as overloaded for at most one more timeout', () => {
+  const gate = new SendGate(12);
+  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
+  const waits = [0, 600, 1_200, 1_800].map((startMs) => waitForRefusal(gate, startMs));
+  expect(waits).toEqual([525, 525, 525, undefined]);
+});
+
+test('after a refusal, an empty queue starts no new burst until the deadline of that call', () => {
+  const gate = new SendGate(12);
+  const roomAt = (nowMs: number): number => {
+    gate.endBurst();
+    return gate.pollRoom(/* inFlightCount */ 0, { deadlineMs: nowMs + timeoutMs }, nowMs);
+  };
+  gate.setRoundTrip(0, 0);
+  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
+  expect([roomAt(500), roomAt(1_000)]).toEqual([1, 16]);
+});
