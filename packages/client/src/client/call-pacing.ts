@@ -44,6 +44,10 @@ export class CallPacing {
     this.#setRoundTrip(replicaRoundTripMs);
   }
 
+  onDisconnected(): void {
+    for (const gate of this.#gates) gate.lateCalls.forgetReceiver();
+  }
+
   /** Call on every tick. */
   pingIfDue(isAwaitingResponse: boolean, nowMs: number): void {
     if (this.pingNumber !== undefined) return;

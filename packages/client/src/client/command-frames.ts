@@ -163,12 +163,10 @@ export class CommandFrames<C, R> {
     const isLate = isLateCall(message.error) && !pending.hasUnknownAttempt(message.sequence);
     if (isLate || !retryableCodes.has(error.code)) {
       const { sentWeight } = pending;
-      const isPending = pending.isPending(message.sequence);
-      const deadlineMs = isPending ? pending.ring.callOf(message.sequence).deadlineMs : 0;
       responses.onResponse();
       pending.reject(message.sequence, error);
       const weight = Math.max(0, sentWeight - pending.sentWeight);
-      if (isLate) gate.onRefused(weight, clock.nowMs(), deadlineMs);
+      if (isLate) gate.onRefused(weight, clock.nowMs());
       else gate.onAnswered(weight, clock.nowMs());
       return scheduleSend();
     }

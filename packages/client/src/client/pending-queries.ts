@@ -249,8 +249,7 @@ export class PendingQueries {
       this.#requeue(batch, /* from */ 0);
       return true;
     }
-    const deadlineMs = batch.queries[0]?.deadlineMs ?? 0;
-    if (isLateCall(error)) batch.lane?.gate.onRefused(batch.pendingCount, nowMs, deadlineMs);
+    if (isLateCall(error)) batch.lane?.gate.onRefused(batch.pendingCount, nowMs);
     else batch.lane?.gate.lateCalls.onAnswer();
     const failure = fromWireError(error);
     for (const query of batch.queries) this.#fail(query, failure);

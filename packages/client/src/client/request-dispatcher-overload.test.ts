@@ -155,3 +155,12 @@ test("reports the calls that the client's own limits refuse", async () => {
   expect(() => dispatcher.calls.proposeMany(commands, listener, {})).toThrow('too many pending');
   expect(await waitWithPongs(1_000, {})).toBe(70_000 + 65_536);
 });
+
+test('stops backing off when it loses the replica that has refused a command', async () => {
+  const { outcomes, replica, sendLate, wait } = await createNearFixture(100);
+  sendLate(1);
+  await wait(40);
+  replica.on.closed(undefined);
+  await wait(2_000);
+  expect(outcomes).toEqual(['x: RSL_OVERLOADED']);
+});

@@ -235,6 +235,7 @@ export class RequestDispatcher<C, R> {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#commands.onDisconnected();
     this.#liveness.onDisconnected();
+    this.#pacing.onDisconnected();
     this.#watches.onDisconnected();
   }
 

@@ -9,9 +9,9 @@
  * until the queue is empty, calls that are no more patient are refused at once if half as many wait
  * ahead of them. Otherwise every retry would wait again, and outlast the overload by far.
  *
- * A receiver that refuses a call as late is *overloaded* until that call's deadline, and for as
- * long as it answers while calls are late here. Calls then wait there too, so waiting here counts
- * double. Pauses count as well, because one of many senders gets answers only rarely.
+ * The exception is a receiver that has refused a call as late, which counts as *overloaded* for a
+ * few seconds. Calls then wait there too, so waiting here counts double. Pauses count as well,
+ * because one of many senders gets answers only rarely.
  */
 import { OverloadedError, type RslError } from '../errors/errors.ts';
 
@@ -47,6 +47,8 @@ interface QueueLimit {
 
 /** A check visits every waiting call, so checks become less frequent as the queue grows. */
 const checkedCallsPerMs = 1_000;
+/** Only the receiver renews this time. A sender's own refusals may be the result of backing off. */
+const overloadedForMs = 5_000;
 
 /** Under overload, a stack trace for each refusal would take much of the time. */
 let sharedError: RslError | undefined;
@@ -55,8 +57,6 @@ export class LateCalls {
   /** The number of calls that have left the queue to be executed. The queue's owner counts them. */
   sentCount = 0;
   #hasNewAnswer = false;
-  /** The time of the last check that followed an answer. */
-  #answeredAtMs = -Infinity;
   #overloadedUntilMs = -Infinity;
   #checkedAtMs = -Infinity;
   /** The time from the previous check to the current one. */
@@ -70,14 +70,15 @@ export class LateCalls {
     this.#hasNewAnswer = true;
   }
 
-  /** The receiver has refused a call with this deadline as late. */
-  onRefusal(deadlineMs: number): void {
+  /** The receiver has refused a call as late. */
+  onRefusal(nowMs: number): void {
     this.#hasNewAnswer = true;
-    this.#prolongOverload(deadlineMs);
+    this.#overloadedUntilMs = nowMs + overloadedForMs;
   }
 
-  #prolongOverload(untilMs: number): void {
-    this.#overloadedUntilMs = Math.max(this.#overloadedUntilMs, untilMs);
+  /** Call when the connection has ended, so that a failover makes no call late. */
+  forgetReceiver(): void {
+    this.#overloadedUntilMs = -Infinity;
   }
 
   isReceiverOverloaded(nowMs: number): boolean {
@@ -127,7 +128,6 @@ export class LateCalls {
   #tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
     const isPausing = !this.#hasNewAnswer && !this.isReceiverOverloaded(nowMs);
     if (isPausing || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs) return false;
-    if (this.#hasNewAnswer) this.#answeredAtMs = nowMs;
     this.#hasNewAnswer = false;
     this.#pauseMs = nowMs - this.#checkedAtMs;
     this.#checkedAtMs = nowMs;
@@ -151,7 +151,6 @@ export class LateCalls {
     const startMs = sinceMs + longestPauseMs;
     const extraMs = this.isReceiverOverloaded(nowMs) ? nowMs - startMs : 0;
     if (isHopeless || isLate(startMs, deadlineMs, nowMs + extraMs, this.#roundTripMs)) {
-      if (this.isReceiverOverloaded(nowMs)) this.#prolongOverload(this.#answeredAtMs + timeMs);
       if (limit === undefined || canShareDeadline(timeMs, limit.timeMs))
         this.#limit = {
           timeMs,

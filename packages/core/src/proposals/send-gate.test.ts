@@ -22,24 +22,27 @@ test('a pause makes no call late unless the replica has refused one', () => {
 
 test('after a refusal, a call is late at a quarter of its timeout, even in a pause', () => {
   const gate = new SendGate(12);
-  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
+  gate.onRefused(1, 0);
   expect(waitForRefusal(gate, 0)).toBe(525);
 });
 
-test('a replica that stops answering counts as overloaded for at most one more timeout', () => {
+test("the gate's own refusals do not prolong the back-off", () => {
   const gate = new SendGate(12);
-  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
-  const waits = [0, 600, 1_200, 1_800].map((startMs) => waitForRefusal(gate, startMs));
+  gate.onRefused(1, 0);
+  const waits = [0, 2_000, 4_000, 6_000].map((startMs) => {
+    gate.onAnswered(1, startMs);
+    return waitForRefusal(gate, startMs);
+  });
   expect(waits).toEqual([525, 525, 525, undefined]);
 });
 
-test('after a refusal, an empty queue starts no new burst until the deadline of that call', () => {
+test('after a refusal, an empty queue starts no new burst for 5 s', () => {
   const gate = new SendGate(12);
   const roomAt = (nowMs: number): number => {
     gate.endBurst();
     return gate.pollRoom(/* inFlightCount */ 0, { deadlineMs: nowMs + timeoutMs }, nowMs);
   };
   gate.setRoundTrip(0, 0);
-  gate.onRefused(1, 0, /* deadlineMs */ 1_000);
-  expect([roomAt(500), roomAt(1_000)]).toEqual([1, 16]);
+  gate.onRefused(1, 0);
+  expect([roomAt(500), roomAt(5_000)]).toEqual([1, 16]);
 });

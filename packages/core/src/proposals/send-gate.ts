@@ -41,10 +41,10 @@ export class SendGate {
     this.lateCalls.onAnswer();
   }
 
-  /** The replica has refused these calls, which have this deadline, as late. */
-  onRefused(count: number, nowMs: number, deadlineMs: number): void {
+  /** The replica has refused these calls as late. */
+  onRefused(count: number, nowMs: number): void {
     this.#window.onRefused(count, nowMs);
-    this.lateCalls.onRefusal(deadlineMs);
+    this.lateCalls.onRefusal(nowMs);
   }
 
   /** Fails the late calls, and returns their number. Call on every tick. */
