@@ -151,7 +151,7 @@ export class ServerProcess {
       address: this.address,
       tls: this.options.certificates?.admin,
       // An emulated server can be silent for longer than the defaults allow.
-      transport: { handshakeTimeoutMs: hangTimeoutMs },
+      transport: { handshakeTimeoutMs: hangTimeoutMs, deadAfterMs: hangTimeoutMs },
       timeoutMs: hangTimeoutMs,
       ...options,
     });
