@@ -163,10 +163,12 @@ export class CommandFrames<C, R> {
     const isLate = isLateCall(message.error) && !pending.hasUnknownAttempt(message.sequence);
     if (isLate || !retryableCodes.has(error.code)) {
       const { sentWeight } = pending;
+      const isPending = pending.isPending(message.sequence);
+      const deadlineMs = isPending ? pending.ring.callOf(message.sequence).deadlineMs : -Infinity;
       responses.onResponse();
       pending.reject(message.sequence, error);
       const weight = Math.max(0, sentWeight - pending.sentWeight);
-      if (isLate) gate.onRefused(weight, clock.nowMs());
+      if (isLate) gate.onRefused(weight, clock.nowMs(), deadlineMs);
       else gate.onAnswered(weight, clock.nowMs());
       return scheduleSend();
     }

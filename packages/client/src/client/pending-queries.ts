@@ -249,7 +249,8 @@ export class PendingQueries {
       this.#requeue(batch, /* from */ 0);
       return true;
     }
-    if (isLateCall(error)) batch.lane?.gate.onRefused(batch.pendingCount, nowMs);
+    const deadlineMs = batch.queries[0]?.deadlineMs ?? -Infinity;
+    if (isLateCall(error)) batch.lane?.gate.onRefused(batch.pendingCount, nowMs, deadlineMs);
     else batch.lane?.gate.lateCalls.onAnswer();
     const failure = fromWireError(error);
     for (const query of batch.queries) this.#fail(query, failure);

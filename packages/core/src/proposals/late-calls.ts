@@ -9,9 +9,9 @@
  * until the queue is empty, calls that are no more patient are refused at once if half as many wait
  * ahead of them. Otherwise every retry would wait again, and outlast the overload by far.
  *
- * The exception is a receiver that has refused a call as late, which counts as *overloaded* for a
- * few seconds. Calls then wait there too, so waiting here counts double. Pauses count as well,
- * because one of many senders gets answers only rarely.
+ * A receiver that has refused a call as late counts as *overloaded* for a while. Calls then wait
+ * there too, so waiting here counts double. Pauses count as well, because one of many senders gets
+ * answers only rarely.
  */
 import { OverloadedError, type RslError } from '../errors/errors.ts';
 
@@ -48,7 +48,9 @@ interface QueueLimit {
 /** A check visits every waiting call, so checks become less frequent as the queue grows. */
 const checkedCallsPerMs = 1_000;
 /** Only the receiver renews this time. A sender's own refusals may be the result of backing off. */
-const overloadedForMs = 5_000;
+const overloadedForMsMax = 5_000;
+/** A brief pause is enough to make an impatient call late, so its refusal says little. */
+const overloadedPerRemainingMs = 10;
 
 /** Under overload, a stack trace for each refusal would take much of the time. */
 let sharedError: RslError | undefined;
@@ -70,15 +72,17 @@ export class LateCalls {
     this.#hasNewAnswer = true;
   }
 
-  /** The receiver has refused a call as late. */
-  onRefusal(nowMs: number): void {
+  /** The receiver has refused a call with this deadline as late. */
+  onRefusal(nowMs: number, deadlineMs: number): void {
     this.#hasNewAnswer = true;
-    this.#overloadedUntilMs = nowMs + overloadedForMs;
+    const forMs = Math.min(overloadedForMsMax, overloadedPerRemainingMs * (deadlineMs - nowMs));
+    this.#overloadedUntilMs = Math.max(this.#overloadedUntilMs, nowMs + forMs);
   }
 
-  /** Call when the connection has ended, so that a failover makes no call late. */
+  /** Call when the connection has ended, so that the next receiver is judged afresh. */
   forgetReceiver(): void {
     this.#overloadedUntilMs = -Infinity;
+    this.endOverload();
   }
 
   isReceiverOverloaded(nowMs: number): boolean {

@@ -42,9 +42,9 @@ export class SendGate {
   }
 
   /** The replica has refused these calls as late. */
-  onRefused(count: number, nowMs: number): void {
+  onRefused(count: number, nowMs: number, deadlineMs: number): void {
     this.#window.onRefused(count, nowMs);
-    this.lateCalls.onRefusal(nowMs);
+    this.lateCalls.onRefusal(nowMs, deadlineMs);
   }
 
   /** Fails the late calls, and returns their number. Call on every tick. */
