@@ -10,16 +10,17 @@ test('an innocent command runs again by itself, and the guilty one once unblocke
   await group.start({ slotTimeoutMs: 2_000 });
   const { commands } = connectTo(group);
   const call = async (name: string, n: number) => commands[name]?.(n, { timeoutMs: 2_000 });
+  const callMany = (name: string) => Array.from({ length: 20 }, () => call(name, 0));
   const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 60_000 });
   const status = () => group.rsl('status').catch((error: { stdout: string }) => error);
 
   for (const n of [1, 2]) {
-    await poll(() => call('pack', 0)).toBeTypeOf('number');
-    // All but the first calls of a burst share a command in the log.
-    const addMany = () => Array.from({ length: 20 }, () => call('add', 7));
-    await Promise.allSettled([...addMany(), call('pack', n), ...addMany()]);
+    // Calls share a command in the log only once they are known to be cheap.
+    for (let i = 0; i < 5; i += 1)
+      await poll(() => Promise.all([...callMany('add'), ...callMany('pack')])).toHaveLength(40);
+    await Promise.allSettled([...callMany('add'), call('pack', n), ...callMany('add')]);
     await poll(async () => (await status()).stdout).toContain('slot-stuck');
-    // The first calls of the burst may have had a slot of their own.
+    // Some calls of the burst may have had a slot of their own.
     const skipped = /\((\d+ of add, 1 of pack|1 of pack, \d+ of add)\)/;
     expect((await group.rsl('skip')).stdout).toMatch(skipped);
     await poll(() => call('add', 7)).toBeTypeOf('number');
