@@ -1,5 +1,5 @@
 # Run `npm install` first, which writes package-lock.json.
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /app
 # The tarballs are those of RSL, until it is published.
 COPY package.json package-lock.json *.tgz ./
@@ -8,7 +8,7 @@ COPY . .
 # Keep the optional dependencies: a node needs esbuild's binary to copy the machine's code.
 RUN npm run build && npm prune --omit=dev --ignore-scripts
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends tini \
   && rm -rf /var/lib/apt/lists/*
