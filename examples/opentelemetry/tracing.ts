@@ -19,7 +19,7 @@ const attributesOf = ({ group, replica }: DiagnosticSource): Attributes => ({
 /** Arguments and results may be confidential, so the spans do not include them. */
 function traceCalls(kind: 'command' | 'read'): void {
   const spans = new WeakMap<object, Span>();
-  tracingChannel<unknown, CommandMessage | ReadMessage>(`rsl:${kind}`).subscribe({
+  tracingChannel<CommandMessage | ReadMessage>(`rsl:${kind}`).subscribe({
     // `start` runs in the caller's context, so the caller's active span becomes the parent.
     start(call) {
       const name = call.name === undefined ? kind : `${kind} ${call.name}`;
