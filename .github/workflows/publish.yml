@@ -68,12 +68,15 @@ jobs:
           pattern: prebuilds-*
           merge-multiple: true
           path: packages
-      - uses: changesets/action@v1
+      - name: Let npm read its token from the environment
+        run: |
+          registry=$(npm config get registry)
+          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >> ~/.npmrc
+      - uses: changesets/action@v2.2.0
         with:
-          version: npm run changeset -- version
-          publish: npm run publish-packages -- --provenance
-          title: Update the package versions
-          commit: Update the package versions
+          version-script: npm run changeset -- version
+          publish-script: npm run publish-packages -- --provenance
+          pr-title: Update the package versions
+          commit-message: Update the package versions
         env:
-          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}

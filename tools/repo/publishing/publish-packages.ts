@@ -34,8 +34,8 @@ export async function publishPackages(options: PublishOptions): Promise<string[]
   const list = tarballs.map(({ name, version }) => `${name}@${version}`).join(', ');
   console.log(`${isDryRun ? 'Would publish' : 'Publishing'} to ${registry}: ${list || 'nothing'}`);
   if (!isDryRun) publish(tarballs, registry);
-  // The publishing workflow finds the tags to push in this output.
-  if (!isDryRun && isReal) console.log(run('changeset', ['tag'], root));
+  // This also tells the publishing workflow which tags to push, through CHANGESETS_OUTPUT.
+  if (!isDryRun && isReal) console.log(run('changeset', ['git-tag'], root));
   return tarballs.map(({ name }) => name);
 }
 
