@@ -34,14 +34,17 @@ test.each(manifests)('$name admits only the versions of Node that start', (manif
   expect(manifest).toHaveProperty('engines', { node: '>=26' });
 });
 
-test.each(['deploy', 'examples'])('the images in %s run a version of Node that starts', (folder) => {
-  const majors = allFiles(folder)
-    .filter((path) => path.endsWith('Dockerfile'))
-    .flatMap((path) => [...read(path).matchAll(/^(?:FROM node:|ARG NODE_VERSION=)(\d+)/gm)])
-    .map(([, major]) => Number(major));
-  expect(majors).not.toEqual([]);
-  expect(majors.filter((major) => major < 26)).toEqual([]);
-});
+test.each(['deploy', 'examples'])(
+  'the images in %s run a version of Node that starts',
+  (folder) => {
+    const majors = allFiles(folder)
+      .filter((path) => path.endsWith('Dockerfile'))
+      .flatMap((path) => [...read(path).matchAll(/^(?:FROM node:|ARG NODE_VERSION=)(\d+)/gm)])
+      .map(([, major]) => Number(major));
+    expect(majors).not.toEqual([]);
+    expect(majors.filter((major) => major < 26)).toEqual([]);
+  },
+);
 
 test('the stores and transports import nothing that a third party lacks', () => {
   const adapters =
