@@ -33,6 +33,7 @@ export function completeChangesets() {
 
   const edits = [];
   const bumped = new Set();
+  const majors = new Set();
   for (const file of readdirSync('.changeset').filter((name) => /(?<!^README)\.md$/.test(name))) {
     const path = `.changeset/${file}`;
     const originalText = readFileSync(path, 'utf8');
@@ -40,9 +41,24 @@ export function completeChangesets() {
     const replaced = bumps.flatMap((bump) =>
       isPrivate(bump) ? containersOf(bump.name).map((name) => ({ ...bump, name })) : bump,
     );
-    for (const { name, type } of replaced) if (type !== 'none') bumped.add(name);
+    for (const { name, type } of replaced) {
+      if (type !== 'none') bumped.add(name);
+      if (type === 'major') majors.add(name);
+    }
     if (bumps.some(isPrivate)) edits.push({ path, text: format(replaced, summary), originalText });
   }
+
+  // Changesets would give these a patch, which a caret range accepts although its peers conflict.
+  const dependents = dependentsOf(majors, published);
+  for (const name of dependents) bumped.add(name);
+  if (dependents.length > 0)
+    edits.push({
+      path: '.changeset/major-dependents.md',
+      text: format(
+        dependents.map((name) => ({ name, type: 'major' })),
+        'Needs a new major version of another RSL package.',
+      ),
+    });
 
   // Another package may already use such a change, and would fail with the published version.
   const patches = published
@@ -54,6 +70,15 @@ export function completeChangesets() {
       text: format(patches, 'Internal changes.'),
     });
   return edits;
+}
+
+/** Returns the other packages that have one of `names` as a peer, directly or through others. */
+function dependentsOf(names, published) {
+  const reached = new Set(names);
+  for (const peer of reached)
+    for (const { name, peerDependencies = {} } of published)
+      if (peer in peerDependencies) reached.add(name);
+  return [...reached.difference(names)];
 }
 
 /**

@@ -57,6 +57,15 @@ test('a major version of core is a major version of every package', () => {
   expect(newVersions()).toEqual(Object.fromEntries(manifests().map(({ name }) => [name, '2.0.0'])));
 });
 
+test('a major version of an adapter reaches only the packages that depend on it', () => {
+  addChangeset("'@rsl/log-file': major", "'@rsl/node': minor");
+  const versions = newVersions();
+  expect(versions).toMatchObject({ '@rsl/log-file': '2.0.0', '@rsl/node': '2.0.0', rsl: '2.0.0' });
+  expect(new Set(Object.values(versions))).toEqual(new Set(['2.0.0']));
+  expect(versions).not.toHaveProperty(['@rsl/core']);
+  expect(versions).not.toHaveProperty(['@rsl/transport-tcp']);
+});
+
 test('a changeset for a private package bumps the packages that bundle it', () => {
   addChangeset("'@rsl/log-nvm': minor", "'@rsl/addon': patch");
   const before = fs.readFileSync(join(copy, '.changeset/a.md'), 'utf8');
