@@ -69,7 +69,11 @@ jobs:
           merge-multiple: true
           path: packages
       - name: Let npm read its token from the environment
+        env:
+          HAS_TOKEN: ${{ secrets.NPM_TOKEN != '' }}
         run: |
+          # Trusted publishing needs no token, and pnpm would send an empty one.
+          if [ "$HAS_TOKEN" != true ]; then exit 0; fi
           registry=$(npm config get registry)
           echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >> ~/.npmrc
       - uses: changesets/action@v2.2.0

@@ -1,8 +1,10 @@
 /**
- * Makes the changesets bump every package whose code has changed. Changesets does not know that
- * private packages are bundled into published ones. Paths are relative to the root of the checkout.
+ * Makes the changesets bump every package whose code has changed, or whose peer gets a major
+ * version. Changesets does not know that private packages are bundled into published ones. Paths
+ * are relative to the root of the checkout.
  */
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import parse from '@changesets/parse';
 
@@ -53,7 +55,7 @@ export function completeChangesets() {
   for (const name of dependents) bumped.add(name);
   if (dependents.length > 0)
     edits.push({
-      path: '.changeset/major-dependents.md',
+      path: `.changeset/major-dependents-${randomUUID()}.md`,
       text: format(
         dependents.map((name) => ({ name, type: 'major' })),
         'Needs a new major version of another RSL package.',
@@ -66,7 +68,7 @@ export function completeChangesets() {
     .map(({ name }) => ({ name, type: 'patch' }));
   if (patches.length > 0)
     edits.push({
-      path: '.changeset/unlisted-changes.md',
+      path: `.changeset/unlisted-changes-${randomUUID()}.md`,
       text: format(patches, 'Internal changes.'),
     });
   return edits;

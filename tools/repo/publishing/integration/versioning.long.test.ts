@@ -66,6 +66,16 @@ test('a major version of an adapter reaches only the packages that depend on it'
   expect(versions).not.toHaveProperty(['@rsl/transport-tcp']);
 });
 
+test.each(['major-dependents', 'unlisted-changes'])('a changeset named %s is kept', (name) => {
+  addChangeset("'@rsl/log-file': major");
+  const path = join(copy, `.changeset/${name}.md`);
+  fs.renameSync(join(copy, '.changeset/a.md'), path);
+  edit('packages/transport-tcp/src/index.ts');
+  changeset('status');
+  expect(fs.readFileSync(path, 'utf8')).toContain('A change.');
+  expect(newVersions()).toMatchObject({ '@rsl/log-file': '2.0.0', '@rsl/transport-tcp': '1.0.1' });
+});
+
 test('a changeset for a private package bumps the packages that bundle it', () => {
   addChangeset("'@rsl/log-nvm': minor", "'@rsl/addon': patch");
   const before = fs.readFileSync(join(copy, '.changeset/a.md'), 'utf8');
