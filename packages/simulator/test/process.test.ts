@@ -4,6 +4,7 @@ import net from 'node:net';
 import { RslError } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { dataDir } from '../src/nodes/data-directory.ts';
+import type { SimProcess } from '../src/nodes/process.ts';
 import { backupDirectory } from '../src/operator/backups.ts';
 import { systemError } from '../src/system/errors.ts';
 import { mountPoint } from '../src/system/disk.ts';
@@ -59,4 +60,31 @@ test('a write error explains a failed load only if a write of the stored state f
     storageError(systemError('EIO', 'read', `${dataDir}/snapshots/1`)),
   ])
     expect(process.isExpected(loadError(cause))).toBe(false);
+});
+
+/** Saves a snapshot, lets `remove` delete it, and waits until the node has had time to notice. */
+const loseSnapshot = (remove: (process: SimProcess) => unknown): Promise<number[]> =>
+  withSimulatedSystem(async () => {
+    const fixture = new ScriptFixture(1, { limits: {}, timings: {} });
+    await fixture.createGroup();
+    const process = fixture.process(1);
+    fixture.propose(1, 'a');
+    await fixture.until('the command has run', () => fixture.texts(1).length > 0);
+    const saving = process.call(({ snapshots }) => snapshots.saveNow());
+    await fixture.finish('the snapshot is saved', saving);
+    await remove(process);
+    await fixture.wait(11_000);
+    return process.data.snapshotSlots;
+  });
+
+test('a node may report a snapshot that a fault has deleted, and saves another', async () => {
+  expect(await loseSnapshot(({ data }) => data.deleteSnapshots())).toHaveLength(1);
+});
+
+test('reports a missing snapshot that no fault has deleted', async () => {
+  const remove = ({ data }: SimProcess) => {
+    data.deleteSnapshots();
+    data.deletedSnapshotSlot -= 1;
+  };
+  await expect(loseSnapshot(remove)).rejects.toThrow(/snapshot is missing/);
 });

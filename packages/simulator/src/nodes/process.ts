@@ -104,6 +104,7 @@ export interface SimProcessOptions {
 interface LoggedFields {
   readonly err?: unknown;
   readonly group?: string;
+  readonly slot?: number;
   readonly what?: string;
 }
 
@@ -474,9 +475,11 @@ export class SimProcess {
         if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(message);
       },
       error: (fields, message) => {
-        const { err, group = groupName, what } = fields as LoggedFields;
+        const { err, group = groupName, slot = Infinity, what } = fields as LoggedFields;
         if (running.isKilled) return;
         if (message.startsWith('refusing to skip the slot')) return;
+        const isDeletedByFault = group === groupName && slot <= this.data.deletedSnapshotSlot;
+        if (message.startsWith('snapshot is missing') && isDeletedByFault) return;
         if (group !== groupName && this.isExpectedOfNeighbor((err ?? fields) as RslError)) return;
         if (message === 'replica failed' && group === groupName) this.#onStopped(err);
         else if (!this.isExpected(err ?? fields))
