@@ -165,9 +165,11 @@ test('npm, pnpm and pnpm deploy give the same release', async () => {
     ),
     'shop/id.js': printId,
   });
+  // pnpm ignores versions that are less than a day old, and npm must install the same ones.
+  const npm = ['npm', ...npmInstall, '--min-release-age=1'] as const;
   const installs = {
-    hoisted: ['npm', ...npmInstall],
-    nested: ['npm', ...npmInstall, '--install-strategy=nested'],
+    hoisted: npm,
+    nested: [...npm, '--install-strategy=nested'],
     pnpm: ['pnpm', 'install', '--no-frozen-lockfile'],
   } as const;
   for (const [name, [program, ...args]] of Object.entries(installs)) {

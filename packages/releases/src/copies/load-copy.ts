@@ -193,10 +193,12 @@ class CopyScript {
       this.#options.matchesSources ? this.map.createComment() : '',
     ].join('\n');
     const options = { filename: this.map.script };
-    // V8 would keep a script in its cache for good, and Bun shifts the lines of a function.
+    // V8 keeps the code of a retired release in its cache, unless it is a function with a context
+    // extension. Bun shifts the lines of a function.
+    const uncached = { parsingContext: findOwnContext(), contextExtensions: [Object.create(null)] };
     const run: unknown =
       process.versions['bun'] === undefined
-        ? vm.compileFunction(body, ['__rsl'], { ...options, parsingContext: findOwnContext() })
+        ? vm.compileFunction(body, ['__rsl'], { ...options, ...uncached })
         : vm.runInThisContext(`(function (__rsl) { ${body}\n})`, options);
     return { names, run: run as Compiled };
   }
