@@ -24,6 +24,10 @@ test.each(packages)('$folder has a script for each tier of its tests', ({ folder
     expect(scripts?.['test:integration']).toBe('RSL_TIER=integration vitest run');
 });
 
+test.each(packages)('$folder has a config, because vitest looks in no parent', ({ folder }) => {
+  expect(read(`${folder}/vitest.config.ts`)).toContain("from '@rsl/fixtures/vitest-config.ts'");
+});
+
 test.each(published)('$folder has the build script', ({ scripts }) => {
   expect(scripts?.['build']).toBe('node ../../tools/repo/build/build-package.mjs');
 });
