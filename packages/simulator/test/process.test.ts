@@ -84,6 +84,7 @@ test('a node may report a snapshot that a fault has deleted, and saves another',
 test('reports a missing snapshot that no fault has deleted', async () => {
   const remove = ({ data }: SimProcess) => {
     data.deleteSnapshots();
+    // Pretend that the fault has deleted only older snapshots.
     data.deletedSnapshotSlot -= 1;
   };
   await expect(loseSnapshot(remove)).rejects.toThrow(/snapshot is missing/);

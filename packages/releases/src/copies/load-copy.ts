@@ -193,8 +193,8 @@ class CopyScript {
       this.#options.matchesSources ? this.map.createComment() : '',
     ].join('\n');
     const options = { filename: this.map.script };
-    // V8 keeps the code of a retired release in its cache, unless it is a function with a context
-    // extension. Bun shifts the lines of a function.
+    // V8's compilation cache would hold the code after its release is dropped. V8 does not cache a
+    // function with `contextExtensions`. On Bun, `compileFunction` gives wrong line numbers.
     const uncached = { parsingContext: findOwnContext(), contextExtensions: [Object.create(null)] };
     const run: unknown =
       process.versions['bun'] === undefined
