@@ -64,14 +64,37 @@ export const syncDirectory = (directory: string): Promise<void> =>
 
 /** Like `syncDirectory`, but blocks. */
 export function syncDirectorySync(directory: string): void {
-  let fd: number | undefined;
+  const opened = new OpenDirectory(directory);
   try {
-    fd = fs.openSync(directory, isWindows() ? 'r+' : 'r');
-    fs.fsyncSync(fd);
-  } catch (error) {
-    ignoreUnflushableDirectory(error);
+    opened.sync();
   } finally {
-    if (fd !== undefined) fs.closeSync(fd);
+    opened.close();
+  }
+}
+
+/** A directory that can be synced even when the process has no file descriptor left. */
+export class OpenDirectory {
+  /** Is undefined if the file system cannot sync a directory. */
+  readonly #fd: number | undefined;
+
+  constructor(directory: string) {
+    try {
+      this.#fd = fs.openSync(directory, isWindows() ? 'r+' : 'r');
+    } catch (error) {
+      ignoreUnflushableDirectory(error);
+    }
+  }
+
+  sync(): void {
+    try {
+      if (this.#fd !== undefined) fs.fsyncSync(this.#fd);
+    } catch (error) {
+      ignoreUnflushableDirectory(error);
+    }
+  }
+
+  close(): void {
+    if (this.#fd !== undefined) fs.closeSync(this.#fd);
   }
 }
 

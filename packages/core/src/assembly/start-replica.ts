@@ -174,6 +174,7 @@ async function assemble<C, R>(
     });
     checkNotExecuted(skips.requested, progress);
     stateMachine.watchdog?.start();
+    opened.watchdog = stateMachine.watchdog;
     await starting.start();
     application.guardHeap();
     return { application, engine, store, close };
@@ -233,11 +234,12 @@ interface Opened {
   snapshots?: SnapshotsService | undefined;
   configChange?: ConfigChangeService | undefined;
   application?: LocalApplication;
+  watchdog?: StateMachine['watchdog'];
 }
 
 /** Closes the machine once nothing reads its state, even if the snapshots fail to close. */
 async function closeApplication(
-  { application, configChange, snapshots }: Opened,
+  { application, configChange, snapshots, watchdog }: Opened,
   stateMachine: StateMachine,
   logger: Logger,
 ): Promise<void> {
@@ -247,6 +249,7 @@ async function closeApplication(
     logger.warn({ err: error }, 'failed to close the snapshots');
   }
   configChange?.close();
+  watchdog?.close?.();
   await application?.state.releaseImages();
   await closeMachine(stateMachine, logger);
 }

@@ -33,4 +33,6 @@ export interface SlotWatchdog {
   failSlot(): void;
   /** Replaces `endSlot` if the replica stops for another reason, such as a full disk. */
   abandonSlot(): void;
+  /** Called when the replica stops, if `start` has returned. Must not throw. */
+  close?(): void;
 }

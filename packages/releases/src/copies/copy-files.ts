@@ -25,7 +25,14 @@ const summaryOf = ({ needs, nodeMajor, requests }: Copy): CopySummary => ({
  * An intact file of each release, which the groups of a host share through hard links. A copy can
  * take a megabyte, which a thousand groups should neither store nor read a thousand times.
  */
-export type SharedCopyFiles = Map<string, { file: string; summary: CopySummary }>;
+export type SharedCopyFiles = Map<string, SharedCopy>;
+
+interface SharedCopy {
+  readonly file: string;
+  readonly summary: CopySummary;
+  /** Is kept from the start, because a running node may lack a file descriptor to read it. */
+  readonly packed?: Copy | undefined;
+}
 
 export class CopyFiles {
   readonly #directory: string;
@@ -42,13 +49,13 @@ export class CopyFiles {
     const unreadable: string[] = [];
     for (const id of this.#withStorageErrors(() => this.#listIds())) {
       const file = this.#fileOf(id);
-      const summary = this.#isShared(id) ? this.#shared.get(id)?.summary : this.#readSummary(id);
-      if (summary === undefined) {
+      const found = this.#isShared(id) ? this.#shared.get(id) : this.#readIntact(id);
+      if (found === undefined) {
         unreadable.push(file);
         continue;
       }
-      intact.set(id, summary);
-      this.#shared.set(id, { file, summary });
+      intact.set(id, found.summary);
+      this.#shared.set(id, { ...found, file });
     }
     const older = unreadable.filter((file) => isOlderCopy(this.#readText(file)));
     // Next to a later copy, an older one is only left over.
@@ -60,13 +67,13 @@ export class CopyFiles {
 
   /** Returns undefined if the copy is missing or corrupt. */
   read(id: string): Copy | undefined {
-    const packed = this.#readPacked(id);
+    const packed = this.#shared.get(id)?.packed ?? this.#readPacked(id);
     return packed && convert(packed, unpack);
   }
 
-  #readSummary(id: string): CopySummary | undefined {
+  #readIntact(id: string): SharedCopy | undefined {
     const packed = this.#readPacked(id);
-    return packed && summaryOf(packed);
+    return packed && { file: this.#fileOf(id), summary: summaryOf(packed), packed };
   }
 
   #readPacked(id: string): Copy | undefined {
@@ -95,7 +102,7 @@ export class CopyFiles {
       const now = new Date();
       fs.utimesSync(file, now, now);
     });
-    this.#shared.set(id, { file, summary: this.#shared.get(id)?.summary ?? summaryOf(copy) });
+    this.#shared.set(id, { summary: summaryOf(copy), ...this.#shared.get(id), file });
   }
 
   /** Deletes and returns the least recently used copies beyond the limit, except for `inUse`. */

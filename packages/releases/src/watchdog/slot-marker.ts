@@ -5,7 +5,12 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { UnfinishedSlot } from '@rsl/core';
-import { removeFileSync, retryIfOpenSync, syncDirectorySync } from '@rsl/platform';
+import {
+  type OpenDirectory,
+  removeFileSync,
+  retryIfOpenSync,
+  syncDirectorySync,
+} from '@rsl/platform';
 
 export interface Marker extends Omit<UnfinishedSlot, 'isStuck'> {
   /** The attempts at the slot, including a running one. */
@@ -63,9 +68,10 @@ export function writeMarker(dataDir: string, marker: Marker): void {
 }
 
 /** Once this returns, not even a power failure brings the marker back. */
-export function removeMarker(dataDir: string): void {
+export function removeMarker(dataDir: string, opened: OpenDirectory | undefined): void {
   removeFileSync(fileOf(dataDir));
-  syncDirectorySync(dataDir);
+  if (opened === undefined) syncDirectorySync(dataDir);
+  else opened.sync();
 }
 
 /**

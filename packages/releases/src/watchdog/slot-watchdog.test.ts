@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readMarker } from './slot-marker.ts';
 import { NodeWatchdog } from './slot-watchdog.ts';
 
@@ -15,6 +15,7 @@ function createDataDir() {
   function start(): NodeWatchdog {
     const watchdog = open();
     watchdog.start();
+    onTestFinished(() => watchdog.close());
     return watchdog;
   }
   function failIn(slot: number, isReplay = false): void {
@@ -64,6 +65,33 @@ test('no marker outlasts a slot that ends while the marker is being written', as
     watchdog.endSlot();
     expect(fs.readdirSync(dataDir)).toEqual([]);
   }
+});
+
+test.each(['this', 'an earlier'])(
+  'removes the marker of %s process durably, although no descriptor is left',
+  async (writer) => {
+    const { dataDir, failIn, pollMarker, start } = createDataDir();
+    if (writer === 'an earlier') failIn(7);
+    const watchdog = start();
+    watchdog.beginSlot(7, /* isReplay */ false, /* isTimed */ true);
+    await pollMarker().toBeDefined();
+    const sync = vi.spyOn(fs, 'fsyncSync');
+    const open = vi.spyOn(fs, 'openSync').mockImplementation(() => {
+      throw Object.assign(new Error('too many open files'), { code: 'EMFILE' });
+    });
+    watchdog.endSlot();
+    open.mockRestore();
+    expect(fs.readdirSync(dataDir)).toEqual([]);
+    expect(sync.mock.calls.map(([fd]) => fs.fstatSync(fd).ino)).toEqual([fs.statSync(dataDir).ino]);
+  },
+);
+
+test('starts before its directory exists, as when the log is elsewhere', () => {
+  const dataDir = join(createDataDir().dataDir, 'new', 'data');
+  const watchdog = new NodeWatchdog({ dataDir }, silentLogger);
+  watchdog.start();
+  watchdog.close();
+  expect(fs.readdirSync(dataDir)).toEqual([]);
 });
 
 test('a member waits after two failed attempts, and a restart makes one more', () => {

@@ -19,6 +19,8 @@ import {
 import { describePlace } from '@rsl/core/internal';
 import { jsRuntime, messageOf, resolveWorkerModule } from '@rsl/core/protocol';
 import { hasWatchdogThread, type MachineWatchdog, pollsLeft } from '@rsl/machine/internal';
+import { OpenDirectory } from '@rsl/platform';
+import { createDirectory, withStorageErrors } from '@rsl/storage/data-files';
 import {
   hasHostMarker,
   type Marker,
@@ -148,6 +150,8 @@ export class NodeWatchdog implements MachineWatchdog {
   /** The marker that an earlier process has left, until this one has got past its slot. */
   #old: Marker | undefined;
   #hasStarted = false;
+  /** Is open from `start` to `close`, so that a lack of file descriptors cannot stop the node. */
+  #openDataDir: OpenDirectory | undefined;
   #running: 'nothing' | 'timed-slot' | 'untimed-slot' = 'nothing';
 
   /**
@@ -187,6 +191,10 @@ export class NodeWatchdog implements MachineWatchdog {
       const message = `another process has used ${this.#dataDir} during this start; start again`;
       throw new RslError('RSL_STORAGE_LOCKED', message);
     }
+    this.#openDataDir = withStorageErrors(`use ${this.#dataDir}`, () => {
+      createDirectory(this.#dataDir);
+      return new OpenDirectory(this.#dataDir);
+    });
     this.#setHostMarker(/* isPresent */ false);
     if (old === undefined) return;
     const { handler, slot } = old;
@@ -197,6 +205,11 @@ export class NodeWatchdog implements MachineWatchdog {
         'member has. A member that has failed twice waits before the slot, and says what to do',
     );
     if (this.unfinished?.isStuck === true) this.#rewriteOld({ ...old, hasWaited: true });
+  }
+
+  close(): void {
+    this.#openDataDir?.close();
+    this.#openDataDir = undefined;
   }
 
   #setHostMarker(isPresent: boolean): void {
@@ -245,7 +258,7 @@ export class NodeWatchdog implements MachineWatchdog {
     if (!this.#tryStopSlot()) return;
     if (this.#old !== undefined) return this.#rewriteOld(this.#old);
     try {
-      removeMarker(this.#dataDir);
+      removeMarker(this.#dataDir, this.#openDataDir);
     } catch {
       // The marker is true, and only counts an attempt too many.
     }
@@ -260,7 +273,7 @@ export class NodeWatchdog implements MachineWatchdog {
 
   #removeMarker(): void {
     try {
-      removeMarker(this.#dataDir);
+      removeMarker(this.#dataDir, this.#openDataDir);
     } catch (cause) {
       const problem = `cannot remove the marker of a slot from ${this.#dataDir}`;
       const message = `${problem}: ${messageOf(cause)}; repair the disk, and restart this node`;

@@ -20,5 +20,5 @@ test('seeds 1 to 8 pass and produce the golden traces', slow, async () => {
     effects += report.effects;
   }
   expect(Math.min(watchResults, effects)).toBeGreaterThan(0);
-  expect(hash.toString(16).padStart(8, '0')).toBe('d98d4499');
+  expect(hash.toString(16).padStart(8, '0')).toBe('05d168f4');
 });
