@@ -35,6 +35,9 @@ export const jobs = {
   async sessions(group) {
     const holders = await group.startClients(steps, sessionTtlMs);
     await holders.call('burst', 'hold', steps);
+    // A client that reconnects while it opens its session leaves an unused one. Let those expire,
+    // or the job would be a handler that is fast at first and then turns slow.
+    await delay(2 * sessionTtlMs);
     return async () => holders.process.kill('SIGKILL');
   },
 } satisfies Record<string, Job>;
