@@ -5,6 +5,7 @@
 import type { SeededRandom } from '@rsl/testing';
 import type { SimProcess } from '../nodes/process.ts';
 import type { SimNetwork } from '../system/network.ts';
+import type { MembershipChanges } from './membership-changes.ts';
 import type { OperatorContext } from './operator-context.ts';
 
 export const nameOf = (id: number): string => `node${id}.test`;
@@ -111,7 +112,7 @@ export class AddressChanges {
   }
 
   /** Repeats unfinished calls of `members.move`. All other nodes must store their own address. */
-  async recover(): Promise<void> {
+  async recover(membership: MembershipChanges): Promise<void> {
     const context = this.#context;
     const isMisplaced = ({ address, id }: SimProcess): boolean =>
       context.membership?.members.find((member) => member.id === id)?.addresses.tcp !== address;
@@ -119,28 +120,9 @@ export class AddressChanges {
       const misplaced = context.runningMembers.filter(isMisplaced);
       const unfinished = misplaced.find((process) => this.#movedByHand.has(process));
       if (unfinished !== undefined && context.isIdle) context.spawn(this.#move(unfinished, 3_000));
-      for (const process of misplaced) if (context.isIdle) this.#removeMembersAwaitedBy(process);
+      for (const process of misplaced) membership.removeLostMembersAwaitedBy(process);
       return misplaced.length === 0;
     });
-  }
-
-  /**
-   * A node whose list shares no address with its group stores its own only when every member has
-   * arrived or been removed. A destroyed member never arrives, so the operator removes it.
-   */
-  #removeMembersAwaitedBy(process: SimProcess): void {
-    const context = this.#context;
-    const isDestroyed = (id: number): boolean => context.processes.every((one) => one.id !== id);
-    const destroyed = context.membership?.members.filter(({ id }) => isDestroyed(id)) ?? [];
-    if (destroyed.length === 0) return;
-    const remove = (process.node?.status().members ?? [])
-      .filter(({ avoidedAddresses, id }) => avoidedAddresses !== undefined && isDestroyed(id))
-      .map(({ id }) => id);
-    if (remove.length === 0) return;
-    const timeoutMs = 3_000;
-    context.spawn(
-      context.call(process, timeoutMs, ({ members }) => members.change({ remove }, { timeoutMs })),
-    );
   }
 }
 

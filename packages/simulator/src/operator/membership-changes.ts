@@ -139,6 +139,20 @@ export class MembershipChanges {
   }
 
   /**
+   * A node whose list shares no address with its group stores its own only when every member has
+   * arrived or been removed. A destroyed member never arrives, so the operator removes it.
+   */
+  removeLostMembersAwaitedBy(process: SimProcess): void {
+    const context = this.#context;
+    if (!context.isIdle) return;
+    const remove = (process.node?.status().members ?? [])
+      .filter((one) => one.avoidedAddresses !== undefined && !one.connected && !one.needsRenewal)
+      .map(({ id }) => id)
+      .filter((id) => context.processes.every((one) => one.id !== id));
+    if (remove.length > 0) context.spawn(this.#request(process, { remove }, 3_000));
+  }
+
+  /**
    * Sometimes destroys the first replica that persists a configuration, right after it announces
    * that configuration. The decision then survives only in the votes of the other replicas.
    */

@@ -79,6 +79,6 @@ export class Operator {
   /** Finishes what the faults have interrupted, and checks that the configuration is up to date. */
   async recover(): Promise<void> {
     await this.membership.recover();
-    await this.#addresses.recover();
+    await this.#addresses.recover(this.membership);
   }
 }
