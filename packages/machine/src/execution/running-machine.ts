@@ -34,6 +34,7 @@ import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from './machine-releases.ts';
 import { type ReleaseCopies, versionOf } from '../releases/release-copies.ts';
 import { ReadSets } from '../state/read-sets.ts';
+import { adaptNativeMethods } from '../state/native-methods.ts';
 import { Tracker } from '../state/tracker.ts';
 import { StoreTransactions, type Transactions } from '../state/transactions.ts';
 import { copyOf } from '../state/view.ts';
@@ -119,6 +120,7 @@ export class RunningMachine implements StateMachine {
       store?: () => unknown;
     },
   ) {
+    adaptNativeMethods();
     const active = (this.#active = new ActiveRelease(copies, options.queryTimeoutMs));
     const { state } = active.definition;
     const { comparesWholeSaves = false, store } = options;

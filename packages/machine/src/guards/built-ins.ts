@@ -2,9 +2,9 @@
  * Finds and undoes a call's changes to the built-in objects that a caller's key can lead to. The
  * application's own files cannot get that far in a copy, which checks their keys, but packages can.
  */
-import { compileFunction } from 'node:vm';
 import { refuseIfInCall } from './determinism.ts';
 import { isReflectionGuarded, withReflectionGuards } from './frozen-objects.ts';
+import { compileSameMethods, descriptorOf } from './same-methods.ts';
 
 /** The prototypes that the values of a state or of an argument lead to. */
 export const builtInPrototypes: ReadonlySet<object> = new Set([
@@ -20,7 +20,7 @@ const watched: Readonly<Record<string, object>> = {
   'Function.prototype': Function.prototype,
   Array,
 };
-const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
+const { defineProperty, deleteProperty, ownKeys } = Reflect;
 
 interface Baseline {
   readonly properties: Map<string, Map<string | symbol, PropertyDescriptor>>;
@@ -35,23 +35,9 @@ export function noteBuiltIns(): void {
   if (isReflectionGuarded()) return withReflectionGuards(/* turnsOn */ false, noteBuiltIns);
   if (baseline === undefined) protectMethods();
   const properties: Baseline['properties'] = new Map();
-  const values: unknown[] = [];
-  const tests: string[] = [];
-  for (const [name, object] of Object.entries(watched)) {
-    const descriptors = new Map(ownKeys(object).map((key) => [key, descriptorOf(object, key)]));
-    properties.set(name, descriptors);
-    const index = values.push(object) - 1;
-    for (const [key, { value }] of descriptors) {
-      if (typeof key !== 'string' || typeof value !== 'function') continue;
-      tests.push(`v${index}[${JSON.stringify(key)}] === v${values.push(value) - 1}`);
-    }
-  }
-  // V8 optimizes these comparisons away, whereas a loop over the keys would take a microsecond.
-  const create = compileFunction(
-    `return () => ${tests.join(' && ')}`,
-    values.map((_, i) => `v${i}`),
-  );
-  const hasSameMethods = Reflect.apply(create, undefined, values) as () => boolean;
+  for (const [name, object] of Object.entries(watched))
+    properties.set(name, new Map(ownKeys(object).map((key) => [key, descriptorOf(object, key)])));
+  const hasSameMethods = compileSameMethods(Object.values(watched));
   const count = countKeys();
   baseline = { properties, isIntact: () => hasSameMethods() && countKeys() === count };
 }
@@ -78,10 +64,6 @@ function countKeys(): number {
   for (const _ in emptyArray) count += 1;
   return count;
 }
-
-/** The result inherits nothing, because a call may add `get` to `Object.prototype`. */
-const descriptorOf = (object: object, key: string | symbol): PropertyDescriptor =>
-  ({ __proto__: null, ...getOwnPropertyDescriptor(object, key) }) as PropertyDescriptor;
 
 /** Undoes any change, and then fails the call. Until then, this can use no watched method. */
 export function restoreBuiltIns(): void {

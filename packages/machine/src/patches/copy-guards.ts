@@ -25,6 +25,7 @@ import { withReflectionGuards } from '../guards/frozen-objects.ts';
 import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import { copyDate } from '../guards/guarded-date.ts';
+import { adaptNativeMethods } from '../state/native-methods.ts';
 import { running } from '../state/view-rules.ts';
 
 const realRandom = Math.random;
@@ -87,6 +88,7 @@ export class CopyGuards {
       // The code may keep a function, as in `const { isFrozen } = Object`.
       return withReflectionGuards(/* turnsOn */ true, () => runSetUp(setUp, run));
     } finally {
+      adaptNativeMethods();
       noteBuiltIns(); // A polyfill is not the mistake of the call that loads it.
       throwIfLimitCaught();
     }

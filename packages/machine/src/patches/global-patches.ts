@@ -3,7 +3,7 @@
  * guarded globals of its own, and needs few patches. A module that Node has imported has none.
  */
 import nodeCrypto from 'node:crypto';
-import { adaptApply, adaptBind } from '../state/native-methods.ts';
+import { adaptApply, adaptBind, adaptReplacedMethods } from '../state/native-methods.ts';
 import { noteBuiltIns, restoreBuiltIns } from '../guards/built-ins.ts';
 import { adaptDateTables, restoreDateTables } from '../guards/date-tables.ts';
 import { guardRandom, readExternalRandom } from '../guards/determinism.ts';
@@ -67,6 +67,7 @@ const bindFor = memoized(adaptBind);
 const applyFor = memoized(adaptApply);
 
 function adaptToViews(): () => void {
+  adaptReplacedMethods();
   const { structuredClone } = globalThis; // Jest's jsdom lacks it.
   const [ofObject, ofReflect] = [Object.getPrototypeOf, Reflect.getPrototypeOf];
   globalThis.structuredClone &&= cloneFor(structuredClone);

@@ -248,22 +248,32 @@ const operations: Readonly<Record<string, Operation>> = {
 };
 
 /** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
-function callOnCopy(view: CollectionView, name: string | symbol, args: unknown[]): unknown {
+export function callOnCopy(
+  view: CollectionView,
+  name: string | symbol,
+  method: CallableFunction,
+  args: unknown[],
+): unknown {
   const isMap = view.cell.tag === tags.map;
   const copy = isMap ? new Map(view.value as Map<unknown, unknown>) : new Set(view.value as []);
   const before = [...copy.keys(), ...copy.values()];
-  const result: unknown = Reflect.apply(Reflect.get(copy, name), copy, args);
+  const result: unknown = Reflect.apply(method, copy, args);
   const after = [...copy.keys(), ...copy.values()];
   if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
     view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
   return result === copy ? view.value : result;
 }
 
-/** Does what the built-in method or getter `key` does for a real collection. */
-export function callOnView(view: CollectionView, key: string, args: unknown[]): unknown {
+/** Does what `method`, the method or getter `key` of its class, does for a real collection. */
+export function callOnView(
+  view: CollectionView,
+  key: string | symbol,
+  method: CallableFunction,
+  args: unknown[],
+): unknown {
   if (key === 'size') return view.size;
-  if (!Object.hasOwn(operations, key)) return callOnCopy(view, key, args);
-  return (operations[key] as Operation)(view, args[0], args[1]);
+  if (!Object.hasOwn(operations, key)) return callOnCopy(view, key, method, args);
+  return (operations[key as string] as Operation)(view, args[0], args[1]);
 }
 
 /** These bind the built-in functions as they load. Only a copy gives them adapted ones. */
@@ -300,7 +310,7 @@ function createFallback(base: object): object {
       if (typeof value !== 'function' || !Object.hasOwn(base, key)) return value;
       if (Object.hasOwn(operations, key)) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]) {
-        return callOnCopy(this[viewKey], key, args);
+        return callOnCopy(this[viewKey], key, value, args);
       };
     },
   });

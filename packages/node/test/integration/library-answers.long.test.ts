@@ -30,7 +30,10 @@ const expressions = [
   ...['remeda.intersection', 'toolkit.intersection', 'toolkit.isSubset'].flatMap(both),
   ...setMethods.split(' ').flatMap((name) => [`a.${name}(b)`, `b.${name}(a)`]),
   ...setMethods.split(' ').flatMap((name) => both(`pureSet.${name}`)),
+  ...setMethods.split(' ').flatMap((name) => both(`Set.prototype.${name}.call`)),
   'a.filter((value) => value !== 1)',
+  'Set.prototype.filter.call(a, (value) => value !== 1)',
+  'Map.prototype.mapValues.call(a, (value) => [value])',
   'a.mapValues((value) => [value])',
   '_.uniqWith([a, b], _.isEqual).length',
   'R.uniq([a, b]).length',
@@ -53,6 +56,7 @@ const source = `
   import assert from 'node:assert';
   import util from 'node:util';
   import { defineMachine } from '@rsl/node';
+  import './first-machine.js';
   import 'core-js/full/map/index.js';
   import 'core-js/full/set/index.js';
   import pureClone from 'core-js-pure/actual/structured-clone.js';
@@ -110,7 +114,10 @@ test('libraries give the same answers for stored and plain values, wherever they
   const app = new TestApp();
   const folder = join(app.folder, 'app');
   const manifest = JSON.stringify({ type: 'module', dependencies });
-  app.write({ 'package.json': manifest, 'machine.js': source }, folder);
+  // The polyfills load after RSL has first seen the built-in methods.
+  const first = `import { defineMachine } from '@rsl/node';
+    defineMachine({ state: () => ({}), commands: { ping() {} } });`;
+  app.write({ 'package.json': manifest, 'machine.js': source, 'first-machine.js': first }, folder);
   await run(folder, 'npm', ...npmInstall);
   const load = createRequire(join(folder, 'x.js'))('../import.cjs') as (
     url: string,

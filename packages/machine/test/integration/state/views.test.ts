@@ -89,6 +89,50 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
     );
   });
 
+  describe("a polyfill's method that gets a stored set as `this` sees the entries", () => {
+    // As in core-js, the built-in method is bound while the polyfill loads.
+    const has = Function.prototype.call.bind(Reflect.get(Set.prototype, 'has'));
+    function install(key: string | symbol, prototypes: object[] = [Set.prototype]) {
+      function value(this: unknown, item: unknown) {
+        return has(this, item);
+      }
+      for (const prototype of prototypes) {
+        const original = Object.getOwnPropertyDescriptor(prototype, key);
+        Object.defineProperty(prototype, key, { value, configurable: true, writable: true });
+        onTestFinished(() => {
+          if (original === undefined) Reflect.deleteProperty(prototype, key);
+          else Object.defineProperty(prototype, key, original);
+        });
+      }
+      return ({ tags }: State) => [
+        value.call(tags, 'x'),
+        value.apply(tags, ['x']),
+        value.bind(tags)('x'),
+        Reflect.apply(value, tags, ['x']),
+      ];
+    }
+    const allTrue = [true, true, true, true];
+
+    test('if it replaces a built-in one between two calls', async () => {
+      const machine = start();
+      await machine[kind](({ tags }) => tags.size);
+      expect(await machine[kind](install('isSupersetOf'))).toEqual(allTrue);
+    });
+
+    test.each(['contains', Symbol('contains')])('if it is added as %s', async (key) => {
+      await start()[kind](({ tags }) => tags.size);
+      const read = install(key, [Map.prototype, Set.prototype]);
+      expect(await start()[kind](read)).toEqual(allTrue);
+    });
+
+    test('and so does the method that it has replaced', async () => {
+      const machine = start();
+      const original = Reflect.get(Set.prototype, 'isSupersetOf');
+      install('isSupersetOf');
+      expect(await machine[kind](({ tags }) => original.call(tags, new Set(['x'])))).toBe(true);
+    });
+  });
+
   test.each([false, true])('an object is found among the others (loaded: %s)', async (loads) => {
     const machine = start();
     await machine.command(({ list, tags }) => void tags.add(list[1]));
