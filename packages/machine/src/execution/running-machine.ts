@@ -33,8 +33,8 @@ import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from './machine-releases.ts';
 import { type ReleaseCopies, versionOf } from '../releases/release-copies.ts';
-import { ReadSets } from '../state/read-sets.ts';
 import { adaptNativeMethods } from '../state/native-methods.ts';
+import { ReadSets } from '../state/read-sets.ts';
 import { Tracker } from '../state/tracker.ts';
 import { StoreTransactions, type Transactions } from '../state/transactions.ts';
 import { copyOf } from '../state/view.ts';
@@ -243,6 +243,7 @@ export class RunningMachine implements StateMachine {
   }
 
   #changeState(runHandlers: () => void): void {
+    adaptNativeMethods();
     this.#storage.isChanging = true;
     try {
       const { code } = this.#active;

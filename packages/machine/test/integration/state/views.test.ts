@@ -120,9 +120,11 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
     });
 
     test.each(['contains', Symbol('contains')])('if it is added as %s', async (key) => {
-      await start()[kind](({ tags }) => tags.size);
+      const machine = start();
+      await machine[kind](({ tags }) => tags.size);
       const read = install(key, [Map.prototype, Set.prototype]);
-      expect(await start()[kind](read)).toEqual(allTrue);
+      // A query knows the methods that were added before the start, or before the last command.
+      expect(await (kind === 'query' ? start() : machine)[kind](read)).toEqual(allTrue);
     });
 
     test('and so does the method that it has replaced', async () => {
@@ -462,6 +464,30 @@ test('the built-in methods of a collection work on a stored one, and are undone'
   expect(solo.machine.state).toEqual(createState());
   expect(await command(addTag)).toBe(true);
   expect(solo.machine.state).toMatchObject({ tags: new Set(['x', 'y']) });
+});
+
+test("a polyfill's method that gets a stored map as `this` can change it", async () => {
+  type Rows = State['rows'];
+  function edit(this: Rows, change: (rows: Rows) => unknown) {
+    change(this);
+  }
+  Object.defineProperty(Map.prototype, 'edit', { value: edit, configurable: true });
+  onTestFinished(() => void Reflect.deleteProperty(Map.prototype, 'edit'));
+  const { command, query } = start();
+  const expected = createState().rows;
+  const changes: ((rows: Rows) => unknown)[] = [
+    (rows) => rows.set('b', { n: 2 }).set('c', { n: 3 }),
+    (rows) => rows.set('b', { n: 4 }),
+    (rows) => rows.delete('a') && rows.set('a', { n: 5 }),
+    (rows) => rows.delete('c'),
+    (rows) => rows.clear(),
+  ];
+  for (const change of changes) {
+    await expect(query(({ rows }) => edit.call(rows, change))).rejects.toThrow('state.rows');
+    await command(({ rows }) => edit.call(rows, change));
+    change(expected);
+    expect(await query(({ rows }) => [...rows])).toEqual([...expected]);
+  }
 });
 
 test('a write through a bound built-in method fails instead of being lost', async () => {
