@@ -21,7 +21,7 @@ test('a wrapper of a built-in method, as a profiler installs, can call the origi
   expect(value).toBe(2);
 });
 
-test('top-level code that binds the method it has just added gets one for stored sets', async () => {
+test('top-level code can bind a method that it has just added', async () => {
   const has = Function.prototype.call.bind(Reflect.get(Set.prototype, 'has'));
   function contains(this: unknown, item: unknown) {
     return has(this, item);
