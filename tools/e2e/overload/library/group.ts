@@ -3,7 +3,7 @@ import { type ChildProcess, execFile, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, openSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
+import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { waitUntil } from '../../../cluster/deadline.ts';
@@ -75,9 +75,11 @@ export class ShopGroup {
     const program = pathOf('../../../../packages/cli/dist/production/main.js');
     const env = { RSL_ADDRESS: this.addresses.join() };
     return new Promise((resolve) => {
-      execFile(process.execPath, [program, ...args], { env }, (error, stdout, stderr) =>
-        resolve({ exitCode: error === null ? 0 : error.code, output: stdout + stderr }),
+      const child = execFile(process.execPath, [program, ...args], { env }, (error, out, err) =>
+        resolve({ exitCode: error === null ? 0 : error.code, output: out + err }),
       );
+      // An operator has another computer. Here, the program's start would take a member's core.
+      if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
     });
   }
 

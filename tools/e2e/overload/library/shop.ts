@@ -3,7 +3,7 @@ import { defineMachine, effect, timer } from '@rsl/node';
 import { z } from 'zod';
 
 /** High enough that the group is the limit, and not the callers, at ten times its capacity. */
-export const costMs = 3;
+export const costMs = 4;
 /** The cost of each step of a job, which a caller, a timer, an effect or a session may start. */
 export const jobStepMs = 50;
 
