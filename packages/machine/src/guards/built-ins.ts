@@ -4,7 +4,7 @@
  */
 import { refuseIfInCall } from './determinism.ts';
 import { isReflectionGuarded, withReflectionGuards } from './frozen-objects.ts';
-import { compileSameMethods, descriptorOf } from './same-methods.ts';
+import { compileSameMethods, descriptorOf, looksNative } from './same-methods.ts';
 
 /** The prototypes that the values of a state or of an argument lead to. */
 export const builtInPrototypes: ReadonlySet<object> = new Set([
@@ -48,8 +48,7 @@ function protectMethods(): void {
     for (const key of ownKeys(prototype).filter((name) => name !== 'constructor')) {
       const { value } = descriptorOf(prototype, key);
       // A test's spy is not native, and needs its properties.
-      const isNative = typeof value === 'function' && String(value).includes('[native code]');
-      if (isNative || prototype === Buffer.prototype) Object.preventExtensions(value);
+      if (looksNative(value) || prototype === Buffer.prototype) Object.preventExtensions(value);
     }
   }
 }

@@ -26,3 +26,6 @@ const { getOwnPropertyDescriptor } = Reflect;
 /** The result inherits nothing, because a call may add `get` to `Object.prototype`. */
 export const descriptorOf = (object: object, key: string | symbol): PropertyDescriptor =>
   ({ __proto__: null, ...getOwnPropertyDescriptor(object, key) }) as PropertyDescriptor;
+
+export const looksNative = (value: unknown): value is CallableFunction =>
+  typeof value === 'function' && String(value).includes('[native code]');

@@ -247,14 +247,12 @@ const operations: Readonly<Record<string, Operation>> = {
   },
 };
 
-type Collection = Map<unknown, unknown> | Set<unknown>;
-
 /** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
 function callOnCopy(
   view: CollectionView,
+  name: string | symbol,
   method: CallableFunction,
   args: unknown[],
-  onChange: (copy: Collection) => void,
 ): unknown {
   const isMap = view.cell.tag === tags.map;
   const copy = isMap ? new Map(view.value as Map<unknown, unknown>) : new Set(view.value as []);
@@ -262,35 +260,20 @@ function callOnCopy(
   const result: unknown = Reflect.apply(method, copy, args);
   const after = [...copy.keys(), ...copy.values()];
   if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
-    onChange(copy);
+    view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
   return result === copy ? view.value : result;
 }
 
-/** Gives `view` the entries of `copy`, in their order. It keeps those that are in place. */
-function writeBack(view: CollectionView, copy: Collection): void {
-  const entries = [...copy.entries()];
-  let keptCount = 0;
-  for (const key of new TableIterator(view, 'keys') as Iterable<unknown>) {
-    if (keptCount < entries.length && Object.is(key, entries[keptCount]?.[0])) keptCount += 1;
-    else view.delete(key);
-  }
-  const isMap = view.cell.tag === tags.map;
-  for (const [i, [key, value]] of entries.entries())
-    if (i >= keptCount || (isMap && !Object.is(get(view, key), value)))
-      view.put(key, isMap ? value : undefined);
-}
-
-/** Does what `method`, the method or getter `key` of its class, does for a real collection. */
+/** Does what `method`, the built-in method or getter `key`, does for a real collection. */
 export function callOnView(
   view: CollectionView,
-  key: string | symbol,
+  key: string,
   method: CallableFunction,
   args: unknown[],
 ): unknown {
   if (key === 'size') return view.size;
-  if (!Object.hasOwn(operations, key))
-    return callOnCopy(view, method, args, (copy) => writeBack(view, copy));
-  return (operations[key as string] as Operation)(view, args[0], args[1]);
+  if (!Object.hasOwn(operations, key)) return callOnCopy(view, key, method, args);
+  return (operations[key] as Operation)(view, args[0], args[1]);
 }
 
 /** These bind the built-in functions as they load. Only a copy gives them adapted ones. */
@@ -327,10 +310,7 @@ function createFallback(base: object): object {
       if (typeof value !== 'function' || !Object.hasOwn(base, key)) return value;
       if (Object.hasOwn(operations, key)) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]) {
-        const view = this[viewKey];
-        const advice = `use ${view.cell.tag === tags.map ? 'set' : 'add'} and delete`;
-        const refuse = (): void => view.refuse(` cannot be changed with ${String(key)}; ${advice}`);
-        return callOnCopy(view, value, args, refuse);
+        return callOnCopy(this[viewKey], key, value, args);
       };
     },
   });

@@ -26,6 +26,7 @@ test('top-level code can bind a method that it has just added', async () => {
   function contains(this: unknown, item: unknown) {
     return has(this, item);
   }
+  contains.toString = () => 'function contains() { [native code] }';
   onTestFinished(() => void Reflect.deleteProperty(Set.prototype, 'contains'));
   const load = () => {
     Object.defineProperty(Set.prototype, 'contains', { value: contains, configurable: true });

@@ -1,12 +1,15 @@
 /**
- * Redirects the methods of `Map` and `Set`, built in or from a polyfill, to the view of a stored
- * collection, as in `Set.prototype.has.call(tags, tag)`. Replacing the methods would slow down
- * every collection of the process. So this adapts only what gives a method another `this`: `call`,
- * `apply`, `bind` and `Reflect.apply`.
+ * Redirects the built-in methods of `Map` and `Set` to the view of a stored collection, as in
+ * `Set.prototype.has.call(tags, tag)`. Replacing the methods would slow down every collection of
+ * the process. So this adapts only what gives a method another `this`: `call`, `apply`, `bind` and
+ * `Reflect.apply`.
+ *
+ * The methods of core-js count as built in: they look native, and read the native entries. Any
+ * other added method gets the view itself, on which it can also write.
  */
 import { types } from 'node:util';
 import { isTopLevel } from '../guards/determinism.ts';
-import { compileSameMethods, descriptorOf } from '../guards/same-methods.ts';
+import { compileSameMethods, descriptorOf, looksNative } from '../guards/same-methods.ts';
 import { callOnView, CollectionView } from './collection-view.ts';
 import { running } from './view-rules.ts';
 import { viewOf } from './view.ts';
@@ -21,25 +24,11 @@ const adapterOf = adapters.get.bind(adapters);
 const adapted = <T>(value: T): T =>
   typeof value === 'function' ? ((adapterOf(value) as T | undefined) ?? value) : value;
 
-const classes = [
-  { prototype: Map.prototype, isInstance: types.isMap },
-  { prototype: Set.prototype, isInstance: types.isSet },
-];
-
-function functionAt(prototype: object, key: string | symbol): unknown {
-  const { get, value = get } = descriptorOf(prototype, key) as Record<string, unknown>;
-  return value;
-}
-
-function createAdapter(method: Method, key: string | symbol): Method {
-  // A polyfill may give both classes the same function.
-  const owners = classes.filter(({ prototype }) => functionAt(prototype, key) === method);
-  const [isFirst, isSecond] = owners.map(({ isInstance }) => isInstance);
+function createAdapter(native: Method, key: string, isInstance: (value: unknown) => boolean) {
   return Object.freeze(function (this: unknown, ...args: unknown[]): unknown {
-    const isInstance = isFirst?.(this) || isSecond?.(this);
-    const view = running.rules !== 'earlier-copy' && isInstance && viewOf(this as object);
-    if (view instanceof CollectionView) return callOnView(view, key, method, args);
-    return apply(method, this, args);
+    const view = running.rules !== 'earlier-copy' && isInstance(this) && viewOf(this as object);
+    if (view instanceof CollectionView) return callOnView(view, key, native, args);
+    return apply(native, this, args);
   });
 }
 
@@ -53,13 +42,16 @@ let hasSameMethods = (): boolean => false;
  */
 export function adaptNativeMethods(): void {
   if (hasSameMethods() && countKeys() === keyCount) return;
-  for (const { prototype } of classes) {
-    for (const key of ownKeys(prototype)) {
-      const method = functionAt(prototype, key);
-      if (typeof method !== 'function' || key === 'constructor' || adapters.has(method)) continue;
-      for (const [name, value] of Object.entries(invokers))
-        Reflect.defineProperty(method, name, { __proto__: null, value } as PropertyDescriptor);
-      adapters.set(method, createAdapter(method as Method, key));
+  for (const [prototype, isInstance] of [
+    [Map.prototype, types.isMap],
+    [Set.prototype, types.isSet],
+  ] as const) {
+    for (const key of Object.getOwnPropertyNames(prototype)) {
+      const { get, value = get } = descriptorOf(prototype, key) as Record<string, unknown>;
+      if (key === 'constructor' || !looksNative(value) || adapters.has(value)) continue;
+      for (const [name, invoke] of Object.entries(invokers))
+        Reflect.defineProperty(value, name, { __proto__: null, value: invoke } as object);
+      adapters.set(value, createAdapter(value as Method, key, isInstance));
     }
   }
   hasSameMethods = compileSameMethods([Map.prototype, Set.prototype]);

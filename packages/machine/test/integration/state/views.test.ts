@@ -90,20 +90,19 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
   });
 
   describe("a polyfill's method that gets a stored set as `this` sees the entries", () => {
-    // As in core-js, the built-in method is bound while the polyfill loads.
+    // As in core-js, it binds a built-in method while it loads, and poses as one.
     const has = Function.prototype.call.bind(Reflect.get(Set.prototype, 'has'));
-    function install(key: string | symbol, prototypes: object[] = [Set.prototype]) {
+    function install(key: string) {
       function value(this: unknown, item: unknown) {
         return has(this, item);
       }
-      for (const prototype of prototypes) {
-        const original = Object.getOwnPropertyDescriptor(prototype, key);
-        Object.defineProperty(prototype, key, { value, configurable: true, writable: true });
-        onTestFinished(() => {
-          if (original === undefined) Reflect.deleteProperty(prototype, key);
-          else Object.defineProperty(prototype, key, original);
-        });
-      }
+      value.toString = () => `function ${key}() { [native code] }`;
+      const original = Object.getOwnPropertyDescriptor(Set.prototype, key);
+      Object.defineProperty(Set.prototype, key, { value, configurable: true, writable: true });
+      onTestFinished(() => {
+        if (original === undefined) Reflect.deleteProperty(Set.prototype, key);
+        else Object.defineProperty(Set.prototype, key, original);
+      });
       return ({ tags }: State) => [
         value.call(tags, 'x'),
         value.apply(tags, ['x']),
@@ -119,10 +118,10 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
       expect(await machine[kind](install('isSupersetOf'))).toEqual(allTrue);
     });
 
-    test.each(['contains', Symbol('contains')])('if it is added as %s', async (key) => {
+    test('if it is added', async () => {
       const machine = start();
       await machine[kind](({ tags }) => tags.size);
-      const read = install(key, [Map.prototype, Set.prototype]);
+      const read = install('contains');
       // A query knows the methods that were added before the start, or before the last command.
       expect(await (kind === 'query' ? start() : machine)[kind](read)).toEqual(allTrue);
     });
@@ -466,28 +465,15 @@ test('the built-in methods of a collection work on a stored one, and are undone'
   expect(solo.machine.state).toMatchObject({ tags: new Set(['x', 'y']) });
 });
 
-test("a polyfill's method that gets a stored map as `this` can change it", async () => {
-  type Rows = State['rows'];
-  function edit(this: Rows, change: (rows: Rows) => unknown) {
-    change(this);
+test("an application's own method of Map runs on a stored map itself", async () => {
+  function update(this: State['rows'], key: string, create: () => { n: number }) {
+    this.set(key, create());
   }
-  Object.defineProperty(Map.prototype, 'edit', { value: edit, configurable: true });
-  onTestFinished(() => void Reflect.deleteProperty(Map.prototype, 'edit'));
+  Object.defineProperty(Map.prototype, 'update', { value: update, configurable: true });
+  onTestFinished(() => void Reflect.deleteProperty(Map.prototype, 'update'));
   const { command, query } = start();
-  const expected = createState().rows;
-  const changes: ((rows: Rows) => unknown)[] = [
-    (rows) => rows.set('b', { n: 2 }).set('c', { n: 3 }),
-    (rows) => rows.set('b', { n: 4 }),
-    (rows) => rows.delete('a') && rows.set('a', { n: 5 }),
-    (rows) => rows.delete('c'),
-    (rows) => rows.clear(),
-  ];
-  for (const change of changes) {
-    await expect(query(({ rows }) => edit.call(rows, change))).rejects.toThrow('state.rows');
-    await command(({ rows }) => edit.call(rows, change));
-    change(expected);
-    expect(await query(({ rows }) => [...rows])).toEqual([...expected]);
-  }
+  await command(({ rows }) => update.call(rows, 'c', () => (rows.set('b', { n: 2 }), { n: 3 })));
+  expect(await query(({ rows }) => [...rows.keys()])).toEqual(['a', 'b', 'c']);
 });
 
 test('a write through a bound built-in method fails instead of being lost', async () => {
