@@ -18,9 +18,18 @@ interface Options {
   readonly seconds: number;
 }
 
-const warmUpMs = 3_000;
+interface Sample {
+  readonly bytesByCallSite: ReadonlyMap<string, number>;
+  readonly bytes: number;
+  readonly seconds: number;
+}
+
+/** V8 optimizes code after a number of calls, so the warm-up is a count and not a duration. */
+const warmUpRounds = 500;
 /** The bytes that the client and the three replicas together may allocate per command. */
-const bytesMax = 60;
+const bytesMax = 48;
+/** The bytes that their ticks and heartbeats may allocate per second. */
+const idleBytesMax = 3_000_000;
 
 /** Adds the first byte of each command to a sum. A command's result is its first four bytes. */
 class SumStateMachine implements StateMachine {
@@ -68,50 +77,56 @@ async function startGroup(): Promise<Client> {
   return connectClient({ group: 'measured', addresses, connector: clientNetwork.connector() });
 }
 
-/** Keeps `inFlight` commands outstanding. Returns a getter for the number of results so far. */
-function startLoad(client: Client, inFlight: number): () => number {
-  const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
-  let completed = 0;
-  let refillCount = inFlight;
-  let isRefillScheduled = false;
-
-  function refill(): void {
-    isRefillScheduled = false;
-    const batch = commands.slice(0, refillCount);
-    // Each result arrives through either `result` or the allocation-free `resultRange`.
-    const listener = { result: onResult, resultRange: onResult, error: onError };
-    refillCount = 0;
-    client.proposeMany(batch, listener, { timeoutMs: 30_000 });
-  }
-
+/**
+ * Proposes the commands, and waits for all their results. Refilling a window instead would let the
+ * host's timing decide the size of the slots, and with it each command's share of their garbage.
+ */
+function proposeRound(client: Client, commands: readonly Uint8Array[]): Promise<void> {
+  const { promise, reject, resolve } = Promise.withResolvers<void>();
+  let outstanding = commands.length;
   function onResult(): void {
-    completed += 1;
-    refillCount += 1;
-    if (isRefillScheduled) return;
-    isRefillScheduled = true;
-    queueMicrotask(refill);
+    outstanding -= 1;
+    if (outstanding === 0) resolve();
   }
-
-  function onError(_: number, cause: Error): void {
-    throw cause;
-  }
-
-  refill();
-  return () => completed;
+  const onError = (_: number, cause: Error): void => reject(cause);
+  // Each result arrives through either `result` or the allocation-free `resultRange`.
+  const listener = { result: onResult, resultRange: onResult, error: onError };
+  client.proposeMany(commands, listener, { timeoutMs: 30_000 });
+  return promise;
 }
 
 export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   const measureMs = 1_000 * seconds;
   const client = await startGroup();
-  await client.propose(new Uint8Array(64));
-  const countCompleted = startLoad(client, inFlight);
-  await sleep(warmUpMs);
-  const cpuAtStart = process.cpuUsage();
-  const completedBeforeTiming = countCompleted();
-  await sleep(measureMs);
-  const { system, user } = process.cpuUsage(cpuAtStart);
-  const cpuUsPerCommand = roundTo((system + user) / (countCompleted() - completedBeforeTiming), 2);
+  const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
+  let count = 0;
+  async function runLoad(): Promise<void> {
+    const endMs = performance.now() + measureMs;
+    for (count = 0; performance.now() < endMs; count += inFlight)
+      await proposeRound(client, commands);
+  }
 
+  for (let round = 0; round < warmUpRounds; round += 1) await proposeRound(client, commands);
+  const cpuAtStart = process.cpuUsage();
+  await runLoad();
+  const { system, user } = process.cpuUsage(cpuAtStart);
+  const cpuUsPerCommand = roundTo((system + user) / count, 2);
+
+  const busy = await sampleAllocations(runLoad);
+  const idle = await sampleAllocations(() => sleep(measureMs));
+
+  // Timers allocate by the second. Charged to the commands, they would weigh more on a slower host.
+  const idleBytesPerSecond = Math.round(idle.bytes / idle.seconds);
+  const bytesPerCommand = Math.round((busy.bytes - idleBytesPerSecond * busy.seconds) / count);
+  const top = [...busy.bytesByCallSite].sort(([, a], [, b]) => b - a).slice(0, 10);
+  console.table(top.map(([callSite, total]) => ({ callSite, bytes: Math.round(total / count) })));
+  const garbage = { bytesPerCommand, bytesMax, idleBytesPerSecond, idleBytesMax };
+  console.log(JSON.stringify({ inFlight, cpuUsPerCommand, ...garbage }));
+  const isCorrect = bytesPerCommand <= bytesMax && idleBytesPerSecond <= idleBytesMax;
+  return { isCorrect, isFast: true }; // There is no speed target.
+}
+
+async function sampleAllocations(work: () => Promise<void>): Promise<Sample> {
   const session = new Session();
   session.connect();
   const includeGarbage = {
@@ -119,18 +134,15 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
     includeObjectsCollectedByMinorGC: true,
   };
   await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...includeGarbage });
-  const completedBeforeSampling = countCompleted();
-  await sleep(measureMs);
+  const startMs = performance.now();
+  await work();
+  const seconds = (performance.now() - startMs) / 1_000;
   const { profile } = await session.post('HeapProfiler.stopSampling');
-  const count = countCompleted() - completedBeforeSampling;
+  session.disconnect();
 
   const bytesByCallSite = new Map<string, number>();
   addAllocations(profile.head, bytesByCallSite);
-  const bytesPerCommand = Math.round(sum([...bytesByCallSite.values()]) / count);
-  const top = [...bytesByCallSite].sort(([, a], [, b]) => b - a).slice(0, 10);
-  console.table(top.map(([callSite, total]) => ({ callSite, bytes: Math.round(total / count) })));
-  console.log(JSON.stringify({ inFlight, cpuUsPerCommand, bytesPerCommand, bytesMax }));
-  return { isCorrect: bytesPerCommand <= bytesMax, isFast: true }; // There is no speed target.
+  return { bytesByCallSite, bytes: sum([...bytesByCallSite.values()]), seconds };
 }
 
 function addAllocations(

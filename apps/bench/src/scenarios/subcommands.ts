@@ -80,7 +80,7 @@ function addThroughputScenarios(add: AddScenario): void {
     .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 4_096)
     .option(
       '--seconds <n>',
-      'duration of each phase (CPU time, then allocations)',
+      'duration of each phase (CPU time, allocations under load, allocations when idle)',
       parseSeconds,
       4,
     );
