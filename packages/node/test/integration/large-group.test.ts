@@ -10,12 +10,13 @@ const waiting = { timeout: patiently.timeoutMs };
 
 test('25 nodes agree, and continue after the leader and 11 others have stopped', async () => {
   const group = await TestGroup.create(ids.length);
-  // All nodes share one thread, so heartbeats and status requests are spaced out.
+  // All nodes share one thread. Their heartbeats and status requests are spaced out, so that they
+  // leave time for the commands even if that thread gets only a part of a core.
   const timings = withInternalOptions({
-    tickMs: 50,
-    heartbeatMs: 200,
-    electionTimeoutMsMin: 1_000,
-    statusIntervalMs: 2_000,
+    tickMs: 250,
+    heartbeatMs: 1_000,
+    electionTimeoutMsMin: 4_000,
+    statusIntervalMs: 10_000,
   });
   for (const id of ids.toReversed()) {
     const storage = { log: memoryLog(), snapshots: { store: memorySnapshots() } };
