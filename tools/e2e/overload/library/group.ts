@@ -24,6 +24,11 @@ export interface Child<T = Callers> {
   ): Promise<Awaited<ReturnType<Operation<T, Name>>>>;
 }
 
+export interface Conditions extends Pick<NodeSettings, 'costMs'> {
+  /** Applies to all peers and clients. */
+  readonly roundTripMs: number;
+}
+
 export class ShopGroup {
   /** In order of ID, which counts from 1. */
   nodes: readonly Child<NodeOperations>[] = [];
@@ -38,12 +43,15 @@ export class ShopGroup {
     this.adminPorts = ids.map((id) => firstPort + 3 + id);
   }
 
-  /** Calls `use` with a healthy group. The round trip applies to all peers and clients. */
-  static async run(roundTripMs: number, use: (group: ShopGroup) => Promise<void>): Promise<void> {
+  /** Calls `use` with a healthy group. */
+  static async run(
+    conditions: Conditions,
+    use: (group: ShopGroup) => Promise<void>,
+  ): Promise<void> {
     const firstPort = await freePortRange(10);
     const group = new ShopGroup(firstPort);
     try {
-      await group.#start(firstPort, roundTripMs);
+      await group.#start(firstPort, conditions);
       await use(group);
     } catch (error) {
       console.error(`The nodes' data and logs are in ${group.#folder}.`);
@@ -83,14 +91,14 @@ export class ShopGroup {
     });
   }
 
-  async #start(firstPort: number, roundTripMs: number): Promise<void> {
+  async #start(firstPort: number, { costMs, roundTripMs }: Conditions): Promise<void> {
     const members = Object.fromEntries(this.addresses.map((address, i) => [i + 1, address]));
     const startNode = (id: number) => {
       const port = firstPort + id + (roundTripMs > 0 ? 6 : 0);
       if (roundTripMs > 0) this.#forwardSlowly(firstPort + id, port, roundTripMs);
       const [dataDir, adminPort] = [join(this.#folder, `${id}`), firstPort + 3 + id];
       const listen = `127.0.0.1:${port}`;
-      return this.#fork<NodeOperations>({ id, members, listen, dataDir, adminPort });
+      return this.#fork<NodeOperations>({ id, members, listen, dataDir, adminPort, costMs });
     };
     this.nodes = await Promise.all(ids.map(startNode));
     await this.nodes[0]?.call('createGroup');

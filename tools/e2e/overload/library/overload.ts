@@ -6,7 +6,7 @@ import { hangTimeoutMs, waitOptions } from '../../../cluster/deadline.ts';
 import type { Load } from './callers.ts';
 import type { Child, ShopGroup } from './group.ts';
 import type { Report } from './report.ts';
-import { costMs, type shop } from './shop.ts';
+import type { shop } from './shop.ts';
 import { Source } from './source.ts';
 
 export interface Overload {
@@ -15,11 +15,17 @@ export interface Overload {
   readonly from: number | 'node';
   /** The rate of new requests, as a multiple of the capacity. */
   readonly factor: number;
-  readonly timeoutMs: number;
 }
 
+/** Short, so that an overload of some seconds lasts for several timeouts. */
+const timeoutMs = 4_000;
+/**
+ * High enough that the group is the limit, and not the callers, at ten times its capacity. It is
+ * tied to the timeout, so that each of 200 clients has room for a few calls within one.
+ */
+export const costMs = timeoutMs / 500;
 /** The measurement leaves out the start of the overload, when the queues are still filling. */
-const [fillingMs, measuredMs] = [4_000, 7_000];
+const [fillingMs, measuredMs] = [2 * timeoutMs, 3.5 * timeoutMs];
 /** The load before and after the overload, as a multiple of the capacity. */
 const normalFactor = 0.3;
 const growthMiBMax = 20;
@@ -33,7 +39,7 @@ interface Run extends Overload {
 }
 
 export async function overload(group: ShopGroup, report: Report, options: Overload): Promise<void> {
-  const { call, factor, from, timeoutMs } = options;
+  const { call, factor, from } = options;
   const clients = from === 'node' ? [] : [await group.startClients(from)];
   const otherClient = await group.startClients(1);
   const observer = connect<typeof shop>({ addresses: group.addresses });
@@ -115,7 +121,7 @@ async function checkMemory({ children, report }: Run): Promise<void> {
 }
 
 /** Makes queries during an overload of commands, and commands during an overload of queries. */
-async function checkOtherCalls({ call, report, timeoutMs }: Run, source: Source): Promise<void> {
+async function checkOtherCalls({ call, report }: Run, source: Source): Promise<void> {
   await source.offer({ call: call === 'order' ? 'sold' : 'order', timeoutMs, attempts: 1 }, 10);
   await delay(measuredMs);
   await source.stop();
@@ -123,7 +129,7 @@ async function checkOtherCalls({ call, report, timeoutMs }: Run, source: Source)
   report.checkNoErrors(`another client's ${calls} get results`, await source.sumUp());
 }
 
-async function checkWatch({ observer, report, timeoutMs }: Run): Promise<void> {
+async function checkWatch({ observer, report }: Run): Promise<void> {
   const signal = AbortSignal.timeout(measuredMs);
   const timesMs = [performance.now()];
   let failure: string | undefined;
@@ -136,7 +142,7 @@ async function checkWatch({ observer, report, timeoutMs }: Run): Promise<void> {
   report.check('a watch goes on', failure === undefined && gapMs < timeoutMs, { gapMs, failure });
 }
 
-async function checkMembers({ group, report, timeoutMs }: Run): Promise<void> {
+async function checkMembers({ group, report }: Run): Promise<void> {
   const reasons = new Set<string>();
   let [timerMs, effectMs] = [0, 0];
   for (const endMs = Date.now() + measuredMs; Date.now() < endMs; await delay(500)) {

@@ -11,6 +11,8 @@ export interface NodeSettings {
   readonly listen: string;
   readonly dataDir: string;
   readonly adminPort: number;
+  /** The cost of an order or a search. */
+  readonly costMs: number;
 }
 
 export interface ClientSettings {
@@ -40,8 +42,8 @@ function occupyThread(ms: number): void {
   if (busyUntilMs > nowMs) Atomics.wait(cell, 0, 0, busyUntilMs - nowMs);
 }
 
-async function startShop({ adminPort, ...options }: NodeSettings) {
-  Object.assign(Atomics, { occupyThread });
+async function startShop({ adminPort, costMs, ...options }: NodeSettings) {
+  Object.assign(Atomics, { occupyThread: (ms = costMs) => occupyThread(ms) });
   const node = await startNode({
     machine: shop,
     effects: { sendReceipt() {}, callStep: (_, { commands }) => commands.step() },

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Load } from './callers.ts';
-import { ShopGroup } from './group.ts';
-import { type Overload, overload } from './overload.ts';
+import { type Conditions, ShopGroup } from './group.ts';
+import { costMs, type Overload, overload } from './overload.ts';
 import { Report } from './report.ts';
 import { Source } from './source.ts';
 import { jobs, takeTurns } from './turns.ts';
@@ -11,18 +11,17 @@ import { jobs, takeTurns } from './turns.ts';
 type Scenario = (group: ShopGroup, report: Report) => Promise<void>;
 
 const defineRun =
-  (scenario: Scenario, roundTripMs = 0) =>
+  (scenario: Scenario, changes: Partial<Conditions> = {}) =>
   () =>
-    ShopGroup.run(roundTripMs, async (group) => {
+    ShopGroup.run({ costMs: 3, roundTripMs: 0, ...changes }, async (group) => {
       const report = new Report();
       await scenario(group, report);
       assert.ok(report.failures === 0, `${report.failures} checks have failed`);
     });
 
-/** The timeout is short, so that an overload of some seconds lasts for many timeouts. */
 function defineOverload(changes: Partial<Overload>, roundTripMs = 0) {
-  const options: Overload = { call: 'order', from: 1, factor: 3, timeoutMs: 2_000, ...changes };
-  return defineRun((group, report) => overload(group, report, options), roundTripMs);
+  const options: Overload = { call: 'order', from: 1, factor: 3, ...changes };
+  return defineRun((group, report) => overload(group, report, options), { costMs, roundTripMs });
 }
 
 /** Orders with the default timeout, and without retries. */
@@ -84,13 +83,13 @@ export const libraryRuns: Readonly<Record<string, () => Promise<void>>> = {
     ),
   ),
   // A call takes two round trips, which must be well below half of its timeout.
-  'library/round-trip': defineOverload({ timeoutMs: 4_000 }, 300),
+  'library/round-trip': defineOverload({}, 300),
   'library/queries': defineOverload({ call: 'search' }),
   ...Object.fromEntries(
     Object.entries(jobs).flatMap(([name, job]) =>
       [0, 60].map((roundTripMs) => [
         `library/turns/${name}/${roundTripMs}ms`,
-        defineRun((group, report) => takeTurns(group, report, job), roundTripMs),
+        defineRun((group, report) => takeTurns(group, report, job), { roundTripMs }),
       ]),
     ),
   ),

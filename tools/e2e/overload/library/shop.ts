@@ -2,13 +2,14 @@
 import { defineMachine, effect, timer } from '@rsl/node';
 import { z } from 'zod';
 
-/** High enough that the group is the limit, and not the callers, at ten times its capacity. */
-export const costMs = 4;
 /** The cost of each step of a job, which a caller, a timer, an effect or a session may start. */
 export const jobStepMs = 50;
 
-/** A machine sees neither the clock nor the process's globals, so the process extends `Atomics`. */
-const work = (ms = costMs): void => Reflect.get(Atomics, 'occupyThread')(ms);
+/**
+ * A machine sees neither the clock nor the process's globals, so the process extends `Atomics`.
+ * The default is the node's `costMs`.
+ */
+const work = (ms?: number): void => Reflect.get(Atomics, 'occupyThread')(ms);
 
 function step(state: { steps: number }): void {
   work(jobStepMs);
