@@ -247,6 +247,8 @@ const operations: Readonly<Record<string, Operation>> = {
   },
 };
 
+export const isOperation = (key: string | symbol): boolean => Object.hasOwn(operations, key);
+
 /** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
 function callOnCopy(
   view: CollectionView,
@@ -259,8 +261,15 @@ function callOnCopy(
   const before = [...copy.keys(), ...copy.values()];
   const result: unknown = Reflect.apply(method, copy, args);
   const after = [...copy.keys(), ...copy.values()];
+  const put = isMap ? 'set' : 'add';
+  const refuse = (): never =>
+    view.refuse(` cannot be changed with ${String(name)}; use ${put} and delete`);
   if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
-    view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
+    refuse();
+  // A generator or a closure that the method returns may still write to the copy.
+  if (running.rules !== 'earlier-copy')
+    for (const key of [put, 'delete', 'clear', 'getOrInsert', 'getOrInsertComputed'])
+      if (key in copy) Object.defineProperty(copy, key, { value: refuse });
   return result === copy ? view.value : result;
 }
 
@@ -272,7 +281,7 @@ export function callOnView(
   args: unknown[],
 ): unknown {
   if (key === 'size') return view.size;
-  if (!Object.hasOwn(operations, key)) return callOnCopy(view, key, method, args);
+  if (!isOperation(key)) return callOnCopy(view, key, method, args);
   return (operations[key] as Operation)(view, args[0], args[1]);
 }
 
@@ -308,7 +317,7 @@ function createFallback(base: object): object {
     get(_, key, receiver): unknown {
       const value: unknown = Reflect.get(base, key, receiver);
       if (typeof value !== 'function' || !Object.hasOwn(base, key)) return value;
-      if (Object.hasOwn(operations, key)) return methodOf(operations[key as string] as Operation);
+      if (isOperation(key)) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]) {
         return callOnCopy(this[viewKey], key, value, args);
       };

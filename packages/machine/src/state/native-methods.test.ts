@@ -39,3 +39,40 @@ test('top-level code can bind a method that it has just added', async () => {
   });
   expect(await new Solo(machine.create()).commands.read()).toBe(true);
 });
+
+const { apply, call } = Object.getOwnPropertyDescriptors(Function.prototype);
+type Has = (set: unknown, item: unknown) => unknown;
+const bind = () => Reflect.get(Function.prototype, 'bind');
+
+/** Each turns a method into a function that takes its `this` as the first argument. */
+const uncurries: Record<string, (method: Has) => Has> = {
+  'bind.bind(call)': (method) => bind().bind(call.value)(method),
+  'bind.bind(call, call), as in core-js': (method) => bind().bind(call.value, call.value)(method),
+  'call.bind(call, method)': (method) => call.value?.bind(call.value, method) as Has,
+  'call.bind(apply, method)': (method) => {
+    const bound = call.value?.bind(apply.value, method) as Has;
+    return (set, item) => bound(set, [item]);
+  },
+  'Reflect.apply(call, method)': (method) => (set, item) =>
+    Reflect.apply(call.value as Has, method, [set, item]),
+  'Reflect.apply(apply, method)': (method) => (set, item) =>
+    Reflect.apply(apply.value as Has, method, [set, [item]]),
+};
+
+test.each(Object.entries(uncurries))('%s reads a stored set', async (_, uncurry) => {
+  adaptNativeMethods();
+  const load = () => uncurry(Reflect.get(Set.prototype, 'has') as Has);
+  const has = withPatchedGlobals('copy', () => new CopyGuards().load(load, () => {}));
+  const machine = defineMachine({
+    state: () => ({ tags: new Set(['x']) }),
+    commands: { read: ({ tags }) => [has(tags, 'x'), has(tags, 'y')] },
+  });
+  expect(await new Solo(machine.create()).commands.read()).toEqual([true, false]);
+});
+
+test('a bound function gets a method that is only its argument unchanged', () => {
+  adaptNativeMethods();
+  const has = Reflect.get(Set.prototype, 'has');
+  const load = () => Object.is.bind(undefined, has)(has);
+  expect(withPatchedGlobals('copy', () => new CopyGuards().load(load, () => {}))).toBe(true);
+});

@@ -4,13 +4,13 @@
  * the process. So this adapts only what gives a method another `this`: `call`, `apply`, `bind` and
  * `Reflect.apply`.
  *
- * The methods of core-js count as built in: they look native, and read the native entries. Any
- * other added method gets the view itself, on which it can also write.
+ * The methods of core-js count as built in: they look native, and read the native entries. So does
+ * a wrapper of a basic method, such as `has`. Through `call`, other methods get the view itself.
  */
 import { types } from 'node:util';
 import { isTopLevel } from '../guards/determinism.ts';
 import { compileSameMethods, descriptorOf, looksNative } from '../guards/same-methods.ts';
-import { callOnView, CollectionView } from './collection-view.ts';
+import { callOnView, CollectionView, isOperation } from './collection-view.ts';
 import { running } from './view-rules.ts';
 import { viewOf } from './view.ts';
 
@@ -48,7 +48,8 @@ export function adaptNativeMethods(): void {
   ] as const) {
     for (const key of Object.getOwnPropertyNames(prototype)) {
       const { get, value = get } = descriptorOf(prototype, key) as Record<string, unknown>;
-      if (key === 'constructor' || !looksNative(value) || adapters.has(value)) continue;
+      if (typeof value !== 'function' || key === 'constructor' || adapters.has(value)) continue;
+      if (!isOperation(key) && !looksNative(value)) continue;
       for (const [name, invoke] of Object.entries(invokers))
         Reflect.defineProperty(value, name, { __proto__: null, value: invoke } as object);
       adapters.set(value, createAdapter(value as Method, key, isInstance));
@@ -70,13 +71,21 @@ const invokerOf = (name: 'call' | 'apply'): Method =>
 
 const invokers = { call: invokerOf('call'), apply: invokerOf('apply') };
 
+/** Whether `value` runs the function that it gets as its `this`. */
+const isInvoker = (value: unknown): boolean =>
+  value === Function.prototype.call || value === Function.prototype.apply;
+
 export const adaptApply = (original: typeof apply): typeof apply =>
   ((target: Method, self: unknown, args: unknown[]) =>
-    original(adapted(target), self, args)) as typeof apply;
+    original(adapted(target), isInvoker(target) ? adapted(self) : self, args)) as typeof apply;
 
-/** Packages keep a method as `call.bind(method)`. The result is frozen, as a key can lead to it. */
+/**
+ * Packages keep a method as `call.bind(method)`, and core-js as `call.bind(call, method)`. The
+ * result is frozen, as a key can lead to it.
+ */
 export const adaptBind = (original: Method): Method =>
   Object.freeze(function bind(this: unknown, self: unknown, ...args: unknown[]): unknown {
     if (isTopLevel()) adaptNativeMethods(); // A polyfill may bind the method it has just added.
+    if (isInvoker(this) && isInvoker(self) && args.length > 0) args[0] = adapted(args[0]);
     return apply(original, adapted(this), [adapted(self), ...args]);
   });

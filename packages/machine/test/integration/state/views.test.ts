@@ -89,6 +89,40 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
     );
   });
 
+  test('an added method cannot change the entries after it has returned', async () => {
+    const methods = {
+      *drain(this: Set<unknown>) {
+        for (const item of this) yield this.delete(item);
+      },
+      adder(this: Set<unknown>) {
+        return () => void this.add(1);
+      },
+    };
+    const machine = start();
+    Object.assign(Set.prototype, methods);
+    onTestFinished(() => {
+      for (const key of Object.keys(methods)) Reflect.deleteProperty(Set.prototype, key);
+    });
+    const tagsOf = ({ tags }: State) => tags as typeof tags & typeof methods;
+    await expect(machine[kind]((state) => [...tagsOf(state).drain()])).rejects.toThrow(
+      'state.tags cannot be changed with drain',
+    );
+    await expect(machine[kind]((state) => tagsOf(state).adder()())).rejects.toThrow(
+      'state.tags cannot be changed with adder',
+    );
+  });
+
+  test('a plain wrapper of a built-in method reads a stored set', async () => {
+    const has = Reflect.get(Set.prototype, 'has');
+    const bound = Function.prototype.call.bind(has);
+    function wrapper(this: unknown, item: unknown) {
+      return bound(this, item);
+    }
+    Reflect.set(Set.prototype, 'has', wrapper);
+    onTestFinished(() => void Reflect.set(Set.prototype, 'has', has));
+    expect(await start()[kind](({ tags }) => wrapper.call(tags, 'x'))).toBe(true);
+  });
+
   describe("a polyfill's method that gets a stored set as `this` sees the entries", () => {
     // As in core-js, it binds a built-in method while it loads, and poses as one.
     const has = Function.prototype.call.bind(Reflect.get(Set.prototype, 'has'));
