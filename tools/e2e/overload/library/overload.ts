@@ -15,17 +15,11 @@ export interface Overload {
   readonly from: number | 'node';
   /** The rate of new requests, as a multiple of the capacity. */
   readonly factor: number;
+  readonly timeoutMs: number;
 }
 
-/** Short, so that an overload of some seconds lasts for several timeouts. */
-const timeoutMs = 4_000;
-/**
- * High enough that the group is the limit, and not the callers, at ten times its capacity. It is
- * tied to the timeout, so that each of 200 clients has room for a few calls within one.
- */
-export const costMs = timeoutMs / 500;
-/** The measurement leaves out the start of the overload, when the queues are still filling. */
-const [fillingMs, measuredMs] = [2 * timeoutMs, 3.5 * timeoutMs];
+/** The cost is tied to the timeout, so that each of 200 clients has room for a few calls in one. */
+export const costMsOf = ({ timeoutMs }: Overload): number => timeoutMs / 500;
 /** The load before and after the overload, as a multiple of the capacity. */
 const normalFactor = 0.3;
 const growthMiBMax = 20;
@@ -36,29 +30,32 @@ interface Run extends Overload {
   /** A client that takes no part in the overload. */
   readonly observer: RslClient<typeof shop>;
   readonly children: readonly Child[];
+  readonly measuredMs: number;
 }
 
 export async function overload(group: ShopGroup, report: Report, options: Overload): Promise<void> {
-  const { call, factor, from } = options;
+  const { call, factor, from, timeoutMs } = options;
+  // The measurement leaves out the start of the overload, when the queues are still filling.
+  const [fillingMs, measuredMs, normalMs] = [2 * timeoutMs, 3.5 * timeoutMs, 0.75 * timeoutMs];
   const clients = from === 'node' ? [] : [await group.startClients(from)];
   const otherClient = await group.startClients(1);
   const observer = connect<typeof shop>({ addresses: group.addresses });
   group.onClose(() => observer.close());
   const children = [...group.nodes, ...clients, otherClient];
-  const run = { ...options, group, report, observer, children };
+  const run = { ...options, group, report, observer, children, measuredMs };
   const source = new Source(from === 'node' ? group.nodes : clients);
   const load: Load = { call, timeoutMs, attempts: 3 };
 
   const capacity = await source.measureCapacity(call);
   // With a lower capacity, 1.5 times as much would be no overload, and 0.8 of it no achievement.
-  const capacityMax = 1_000 / costMs;
+  const capacityMax = 1_000 / costMsOf(options);
   report.check('the handlers limit the capacity', capacity > 0.7 * capacityMax, {
     capacity,
     capacityMax,
   });
   const ballots = await readBallots(group);
   await source.offer(load, normalFactor * capacity);
-  const normal = await source.measure(1_500);
+  const normal = await source.measure(normalMs);
   const executedBefore = (await readCallIds(run)).length;
 
   await source.offer(load, factor * capacity);
@@ -78,7 +75,7 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
     during.results / ((await countCostlyCalls(group)) - costlyCallsBefore);
   await source.offer(load, normalFactor * capacity);
   await delay(2 * timeoutMs);
-  const after = await source.measure(1_500);
+  const after = await source.measure(normalMs);
   await source.stop();
 
   const resultRatio = during.perSecond / capacity;
@@ -107,7 +104,7 @@ async function countCostlyCalls({ nodes }: ShopGroup): Promise<number> {
 const readBallots = async (group: ShopGroup): Promise<string> =>
   (await group.statuses()).map(({ ballot }) => Object.values(ballot).join('.')).join();
 
-async function checkMemory({ children, report }: Run): Promise<void> {
+async function checkMemory({ children, measuredMs, report }: Run): Promise<void> {
   const measure = async (): Promise<number[]> => {
     const sizesMiB = [];
     // One at a time, because concurrent garbage collections can last for an election timeout.
@@ -121,7 +118,8 @@ async function checkMemory({ children, report }: Run): Promise<void> {
 }
 
 /** Makes queries during an overload of commands, and commands during an overload of queries. */
-async function checkOtherCalls({ call, report }: Run, source: Source): Promise<void> {
+async function checkOtherCalls(run: Run, source: Source): Promise<void> {
+  const { call, measuredMs, report, timeoutMs } = run;
   await source.offer({ call: call === 'order' ? 'sold' : 'order', timeoutMs, attempts: 1 }, 10);
   await delay(measuredMs);
   await source.stop();
@@ -129,7 +127,7 @@ async function checkOtherCalls({ call, report }: Run, source: Source): Promise<v
   report.checkNoErrors(`another client's ${calls} get results`, await source.sumUp());
 }
 
-async function checkWatch({ observer, report }: Run): Promise<void> {
+async function checkWatch({ measuredMs, observer, report, timeoutMs }: Run): Promise<void> {
   const signal = AbortSignal.timeout(measuredMs);
   const timesMs = [performance.now()];
   let failure: string | undefined;
@@ -142,7 +140,7 @@ async function checkWatch({ observer, report }: Run): Promise<void> {
   report.check('a watch goes on', failure === undefined && gapMs < timeoutMs, { gapMs, failure });
 }
 
-async function checkMembers({ group, report }: Run): Promise<void> {
+async function checkMembers({ group, measuredMs, report, timeoutMs }: Run): Promise<void> {
   const reasons = new Set<string>();
   let [timerMs, effectMs] = [0, 0];
   for (const endMs = Date.now() + measuredMs; Date.now() < endMs; await delay(500)) {

@@ -3,24 +3,29 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Load } from './callers.ts';
 import { type Conditions, ShopGroup } from './group.ts';
-import { costMs, type Overload, overload } from './overload.ts';
+import { costMsOf, type Overload, overload } from './overload.ts';
 import { Report } from './report.ts';
 import { Source } from './source.ts';
 import { jobs, takeTurns } from './turns.ts';
 
 type Scenario = (group: ShopGroup, report: Report) => Promise<void>;
 
+/** At this cost, 1,000 waiting callers need well under half of the default timeout. */
+const defaults: Conditions = { costMs: 3, roundTripMs: 0 };
+
 const defineRun =
   (scenario: Scenario, changes: Partial<Conditions> = {}) =>
   () =>
-    ShopGroup.run({ costMs: 3, roundTripMs: 0, ...changes }, async (group) => {
+    ShopGroup.run({ ...defaults, ...changes }, async (group) => {
       const report = new Report();
       await scenario(group, report);
       assert.ok(report.failures === 0, `${report.failures} checks have failed`);
     });
 
+/** The timeout is short, so that an overload of some seconds lasts for many timeouts. */
 function defineOverload(changes: Partial<Overload>, roundTripMs = 0) {
-  const options: Overload = { call: 'order', from: 1, factor: 3, ...changes };
+  const options: Overload = { call: 'order', from: 1, factor: 3, timeoutMs: 2_000, ...changes };
+  const costMs = costMsOf(options);
   return defineRun((group, report) => overload(group, report, options), { costMs, roundTripMs });
 }
 
@@ -78,12 +83,13 @@ export const libraryRuns: Readonly<Record<string, () => Promise<void>>> = {
     Object.entries(origins).flatMap(([name, from]) =>
       [1.5, 3, 10].map((factor) => [
         `library/${name}/${factor}x`,
-        defineOverload({ from, factor }),
+        // The longer timeout halves the capacity, so that the callers can offer ten times as much.
+        defineOverload({ from, factor, timeoutMs: factor === 10 ? 4_000 : 2_000 }),
       ]),
     ),
   ),
   // A call takes two round trips, which must be well below half of its timeout.
-  'library/round-trip': defineOverload({}, 300),
+  'library/round-trip': defineOverload({ timeoutMs: 4_000 }, 300),
   'library/queries': defineOverload({ call: 'search' }),
   ...Object.fromEntries(
     Object.entries(jobs).flatMap(([name, job]) =>
