@@ -77,7 +77,7 @@ function addThroughputScenarios(add: AddScenario): void {
     )
     .option(...smallOption);
   add('allocations', 'Measures CPU time and memory allocation per command.')
-    .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 4_096)
+    .option('--in-flight <n>', 'commands per round', integerParser(1, 65_536), 4_096)
     .option(
       '--seconds <n>',
       'duration of each phase (CPU time, allocations under load, allocations when idle)',
