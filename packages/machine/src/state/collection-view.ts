@@ -247,7 +247,11 @@ const operations: Readonly<Record<string, Operation>> = {
   },
 };
 
-export const isOperation = (key: string | symbol): boolean => Object.hasOwn(operations, key);
+const mapOnlyKeys = new Set<unknown>(['get', 'set', 'getOrInsert', 'getOrInsertComputed']);
+
+/** A program may give a `Map` an `add` of its own, or a `Set` a `get`. */
+export const isOperation = (key: string | symbol, isMap: boolean): boolean =>
+  Object.hasOwn(operations, key) && (isMap ? key !== 'add' : !mapOnlyKeys.has(key));
 
 /** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
 function callOnCopy(
@@ -261,15 +265,8 @@ function callOnCopy(
   const before = [...copy.keys(), ...copy.values()];
   const result: unknown = Reflect.apply(method, copy, args);
   const after = [...copy.keys(), ...copy.values()];
-  const put = isMap ? 'set' : 'add';
-  const refuse = (): never =>
-    view.refuse(` cannot be changed with ${String(name)}; use ${put} and delete`);
   if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
-    refuse();
-  // A generator or a closure that the method returns may still write to the copy.
-  if (running.rules !== 'earlier-copy')
-    for (const key of [put, 'delete', 'clear', 'getOrInsert', 'getOrInsertComputed'])
-      if (key in copy) Object.defineProperty(copy, key, { value: refuse });
+    view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
   return result === copy ? view.value : result;
 }
 
@@ -281,7 +278,7 @@ export function callOnView(
   args: unknown[],
 ): unknown {
   if (key === 'size') return view.size;
-  if (!isOperation(key)) return callOnCopy(view, key, method, args);
+  if (!isOperation(key, view.cell.tag === tags.map)) return callOnCopy(view, key, method, args);
   return (operations[key] as Operation)(view, args[0], args[1]);
 }
 
@@ -317,7 +314,11 @@ function createFallback(base: object): object {
     get(_, key, receiver): unknown {
       const value: unknown = Reflect.get(base, key, receiver);
       if (typeof value !== 'function' || !Object.hasOwn(base, key)) return value;
-      if (isOperation(key)) return methodOf(operations[key as string] as Operation);
+      const isBasic =
+        running.rules === 'earlier-copy'
+          ? Object.hasOwn(operations, key)
+          : isOperation(key, base === Map.prototype);
+      if (isBasic) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]) {
         return callOnCopy(this[viewKey], key, value, args);
       };
@@ -334,7 +335,8 @@ function completePrototype(prototype: object, Base: MapConstructor | SetConstruc
   const iterator = methodOf(iterate(part));
   for (const [key, operation] of Object.entries(operations)) {
     const isIterator = Reflect.get(base, key) === Reflect.get(base, Symbol.iterator);
-    if (key in base) define(key, isIterator ? iterator : methodOf(operation));
+    if (key in base && isOperation(key, Base === Map))
+      define(key, isIterator ? iterator : methodOf(operation));
   }
   define(Symbol.iterator, iterator);
   define(nativeAdd, Reflect.get(base, Base === Map ? 'set' : 'add'));

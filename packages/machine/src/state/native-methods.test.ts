@@ -40,23 +40,23 @@ test('top-level code can bind a method that it has just added', async () => {
   expect(await new Solo(machine.create()).commands.read()).toBe(true);
 });
 
-const { apply, call } = Object.getOwnPropertyDescriptors(Function.prototype);
+const [apply, call] = ['apply', 'call'].map((key) => Reflect.get(Function.prototype, key));
 type Has = (set: unknown, item: unknown) => unknown;
 const bind = () => Reflect.get(Function.prototype, 'bind');
 
 /** Each turns a method into a function that takes its `this` as the first argument. */
 const uncurries: Record<string, (method: Has) => Has> = {
-  'bind.bind(call)': (method) => bind().bind(call.value)(method),
-  'bind.bind(call, call), as in core-js': (method) => bind().bind(call.value, call.value)(method),
-  'call.bind(call, method)': (method) => call.value?.bind(call.value, method) as Has,
+  'bind.bind(call)': (method) => bind().bind(call)(method),
+  'bind.bind(call, call), as in core-js': (method) => bind().bind(call, call)(method),
+  'call.bind(call, method)': (method) => call.bind(call, method) as Has,
   'call.bind(apply, method)': (method) => {
-    const bound = call.value?.bind(apply.value, method) as Has;
+    const bound = call.bind(apply, method) as Has;
     return (set, item) => bound(set, [item]);
   },
   'Reflect.apply(call, method)': (method) => (set, item) =>
-    Reflect.apply(call.value as Has, method, [set, item]),
+    Reflect.apply(call, method, [set, item]),
   'Reflect.apply(apply, method)': (method) => (set, item) =>
-    Reflect.apply(apply.value as Has, method, [set, [item]]),
+    Reflect.apply(apply, method, [set, [item]]),
 };
 
 test.each(Object.entries(uncurries))('%s reads a stored set', async (_, uncurry) => {

@@ -4,8 +4,9 @@
  * the process. So this adapts only what gives a method another `this`: `call`, `apply`, `bind` and
  * `Reflect.apply`.
  *
- * The methods of core-js count as built in: they look native, and read the native entries. So does
- * a wrapper of a basic method, such as `has`. Through `call`, other methods get the view itself.
+ * The methods of core-js count as built in: they look native, and read the native entries. A
+ * wrapper of a basic method, such as `has`, also counts as built in, and does not run for a view.
+ * Through `call`, any other added method gets the view itself, on which it can also write.
  */
 import { types } from 'node:util';
 import { isTopLevel } from '../guards/determinism.ts';
@@ -49,7 +50,7 @@ export function adaptNativeMethods(): void {
     for (const key of Object.getOwnPropertyNames(prototype)) {
       const { get, value = get } = descriptorOf(prototype, key) as Record<string, unknown>;
       if (typeof value !== 'function' || key === 'constructor' || adapters.has(value)) continue;
-      if (!isOperation(key) && !looksNative(value)) continue;
+      if (!isOperation(key, prototype === Map.prototype) && !looksNative(value)) continue;
       for (const [name, invoke] of Object.entries(invokers))
         Reflect.defineProperty(value, name, { __proto__: null, value: invoke } as object);
       adapters.set(value, createAdapter(value as Method, key, isInstance));

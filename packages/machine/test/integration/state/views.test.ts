@@ -89,27 +89,14 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
     );
   });
 
-  test('an added method cannot change the entries after it has returned', async () => {
-    const methods = {
-      *drain(this: Set<unknown>) {
-        for (const item of this) yield this.delete(item);
-      },
-      adder(this: Set<unknown>) {
-        return () => void this.add(1);
-      },
-    };
-    const machine = start();
-    Object.assign(Set.prototype, methods);
-    onTestFinished(() => {
-      for (const key of Object.keys(methods)) Reflect.deleteProperty(Set.prototype, key);
-    });
-    const tagsOf = ({ tags }: State) => tags as typeof tags & typeof methods;
-    await expect(machine[kind]((state) => [...tagsOf(state).drain()])).rejects.toThrow(
-      'state.tags cannot be changed with drain',
-    );
-    await expect(machine[kind]((state) => tagsOf(state).adder()())).rejects.toThrow(
-      'state.tags cannot be changed with adder',
-    );
+  test('an added method may have the name of a method of the other class', async () => {
+    function get(this: Set<unknown>, index: number) {
+      return [...this][index];
+    }
+    Reflect.set(Set.prototype, 'get', get);
+    onTestFinished(() => void Reflect.deleteProperty(Set.prototype, 'get'));
+    const read = ({ tags }: State) => [get.call(tags, 0), Reflect.get(tags, 'get').call(tags, 0)];
+    expect(await start()[kind](read)).toEqual(['x', 'x']);
   });
 
   test('a plain wrapper of a built-in method reads a stored set', async () => {
