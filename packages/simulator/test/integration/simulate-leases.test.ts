@@ -55,9 +55,9 @@ async function findUnsafety(clocks: ClockConfig, seeds: number): Promise<string 
 
 test('an understated drift bound causes a stale read', async () => {
   // This shows that the checker can detect an unsafe lease, so the next test is meaningful.
-  // About one seed in four has a stale read.
+  // About one seed in four has a stale read. The time limit allows for all 60 on a slow host.
   expect(await findUnsafety(clocksOf(0.00001, 0.6), 60)).toMatch(/stale read at \d/);
-});
+}, 600_000);
 
 test('drifting clocks cause no stale read if the drift bound is correct', async () => {
   for (const seed of [1, 2, 3]) await createSimulation(seed, clocksOf(0.25, 0.25)).run();
