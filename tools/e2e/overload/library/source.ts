@@ -64,16 +64,23 @@ export class Source {
     return this.sumUp();
   }
 
-  /** Returns the results per second for enough patient callers to keep the group busy. */
+  /**
+   * Returns the results per second for enough patient callers to keep the group busy. It is the
+   * median of three periods, because a pause of the computer would make the overload too small.
+   */
   async measureCapacity(call: Load['call']): Promise<number> {
     const load = { call, timeoutMs: hangTimeoutMs, attempts: 1 };
     await this.callInTurn(load, 200, 200); // Connects the clients, and warms up the code.
     const calling = this.callInTurn(load, 600, Infinity);
     await delay(2_000);
-    const { errors, perSecond } = await this.measure(3_000);
+    const periods: Summary[] = [];
+    while (periods.length < 3) periods.push(await this.measure(3_000));
     await Promise.all([this.stop(), calling]);
-    assert.deepEqual(errors, {}, 'calls failed during the measurement of the capacity');
-    return perSecond;
+    for (const { errors } of periods)
+      assert.deepEqual(errors, {}, 'calls failed during the measurement of the capacity');
+    const rates = periods.map(({ perSecond }) => perSecond);
+    console.log(`  results per second at full load: ${rates.join(', ')}`);
+    return median(rates);
   }
 
   #shareOf(total: number): number {
