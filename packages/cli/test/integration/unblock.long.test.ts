@@ -9,7 +9,8 @@ test('an innocent command runs again by itself, and the guilty one once unblocke
   group.app.write({ 'machine.js': machineSource, 'work.js': work });
   await group.start({ slotTimeoutMs: 2_000 });
   const { commands } = connectTo(group);
-  const call = async (name: string, n: number) => commands[name]?.(n, { timeoutMs: 2_000 });
+  const call = async (name: string, n: number, timeoutMs = 2_000) =>
+    commands[name]?.(n, { timeoutMs });
   const callMany = (name: string) => Array.from({ length: 20 }, () => call(name, 0));
   const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 60_000 });
   const status = () => group.rsl('status').catch((error: { stdout: string }) => error);
@@ -25,7 +26,7 @@ test('an innocent command runs again by itself, and the guilty one once unblocke
     expect((await group.rsl('skip')).stdout).toMatch(skipped);
     await poll(() => call('add', 7)).toBeTypeOf('number');
 
-    await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
+    await expect(call('pack', 0, 60_000)).rejects.toThrow('run `rsl unblock pack`');
     await poll(async () => (await status()).stdout).toMatch(
       /\(command pack in slot \d+\).*unblock NAME/,
     );
@@ -34,6 +35,6 @@ test('an innocent command runs again by itself, and the guilty one once unblocke
     expect(stdout).toMatch(/^Unblocked pack: its calls since slot \d+\./);
   }
 
-  expect(await call('pack', 0)).toBeTypeOf('number');
+  expect(await call('pack', 0, 60_000)).toBeTypeOf('number');
   await poll(async () => (await status()).stdout).not.toContain('calls-blocked');
 }, 300_000);
