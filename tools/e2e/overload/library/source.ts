@@ -66,7 +66,7 @@ export class Source {
 
   /**
    * Returns the results per second for enough patient callers to keep the group busy. It is the
-   * median of three periods, because a pause of the computer would make the overload too small.
+   * median of three periods, because a single slow period would make the overload too small.
    */
   async measureCapacity(call: Load['call']): Promise<number> {
     const load = { call, timeoutMs: hangTimeoutMs, attempts: 1 };
