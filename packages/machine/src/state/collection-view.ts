@@ -9,6 +9,7 @@ import { framesBelow } from '../guards/call-sites.ts';
 import { type Contents, isObject, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
+import { callOnCopy } from './added-methods.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix } from './checksum.ts';
 import type { Table } from './table.ts';
@@ -253,23 +254,6 @@ const mapOnlyKeys = new Set<unknown>(['get', 'set', 'getOrInsert', 'getOrInsertC
 export const isOperation = (key: string | symbol, isMap: boolean): boolean =>
   Object.hasOwn(operations, key) && (isMap ? key !== 'add' : !mapOnlyKeys.has(key));
 
-/** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
-function callOnCopy(
-  view: CollectionView,
-  name: string | symbol,
-  method: CallableFunction,
-  args: unknown[],
-): unknown {
-  const isMap = view.cell.tag === tags.map;
-  const copy = isMap ? new Map(view.value as Map<unknown, unknown>) : new Set(view.value as []);
-  const before = [...copy.keys(), ...copy.values()];
-  const result: unknown = Reflect.apply(method, copy, args);
-  const after = [...copy.keys(), ...copy.values()];
-  if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
-    view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
-  return result === copy ? view.value : result;
-}
-
 /** Does what `method`, the built-in method or getter `key`, does for a real collection. */
 export function callOnView(
   view: CollectionView,
@@ -278,7 +262,8 @@ export function callOnView(
   args: unknown[],
 ): unknown {
   if (key === 'size') return view.size;
-  if (!isOperation(key, view.cell.tag === tags.map)) return callOnCopy(view, key, method, args);
+  if (!isOperation(key, view.cell.tag === tags.map))
+    return callOnCopy(view, key, method, args, /* mayWrite */ true);
   return (operations[key] as Operation)(view, args[0], args[1]);
 }
 
@@ -319,8 +304,10 @@ function createFallback(base: object): object {
           ? Object.hasOwn(operations, key)
           : isOperation(key, base === Map.prototype);
       if (isBasic) return methodOf(operations[key as string] as Operation);
-      return function (this: Stored, ...args: unknown[]) {
-        return callOnCopy(this[viewKey], key, value, args);
+      return function (this: Stored, ...args: unknown[]): unknown {
+        // Released logs hold the writes of such a method, as of a `set` that was added to `Set`.
+        if (Object.hasOwn(operations, key)) return value.call(this, ...args);
+        return callOnCopy(this[viewKey], key, value, args, /* mayWrite */ false);
       };
     },
   });

@@ -76,3 +76,109 @@ test('a bound function gets a method that is only its argument unchanged', () =>
   const load = () => Object.is.bind(undefined, has)(has);
   expect(withPatchedGlobals('copy', () => new CopyGuards().load(load, () => {}))).toBe(true);
 });
+
+function addMethod(prototype: object, key: string, value: unknown): void {
+  Object.defineProperty(prototype, key, { value, configurable: true, writable: true });
+  onTestFinished(() => void Reflect.deleteProperty(prototype, key));
+}
+
+type Stored = { tags: Set<unknown>; counts: Map<unknown, unknown>; kept?: unknown };
+
+/** Returns the result of a command that runs `change`, and the state after it. */
+async function outcomeOf(change: (state: Stored) => unknown) {
+  const machine = defineMachine({
+    state: (): Stored => ({ tags: new Set(['x', 'y']), counts: new Map([['a', 1]]) }),
+    commands: { change: (state) => change(state) },
+    queries: { read: (state) => state },
+  });
+  const solo = new Solo(machine.create());
+  return { result: await solo.commands.change(), ...(await solo.queries.read()) };
+}
+
+const invoke = (target: object, key: string, ...args: unknown[]) =>
+  Reflect.apply(Reflect.get(target, key), target, args);
+
+test.each([
+  ['an alias', Reflect.get(Set.prototype, 'add')],
+  [
+    'a wrapper',
+    function (this: Set<unknown>, item: unknown) {
+      return this.add(item);
+    },
+  ],
+])("%s of a set's `add` may be named `set`", async (_, method) => {
+  addMethod(Set.prototype, 'set', method);
+  const { tags } = await outcomeOf((state) => void invoke(state.tags, 'set', 'z'));
+  expect([...tags]).toEqual(['x', 'y', 'z']);
+});
+
+test("a wrapper of a map's `set` may be named `add`", async () => {
+  addMethod(Map.prototype, 'add', function (this: Stored['counts'], key: unknown, value: unknown) {
+    return this.set(key, value);
+  });
+  const { counts } = await outcomeOf((state) => void invoke(state.counts, 'add', 'b', 2));
+  expect(Object.fromEntries(counts)).toEqual({ a: 1, b: 2 });
+});
+
+const nativeSize = call.bind(Object.getOwnPropertyDescriptor(Map.prototype, 'size')?.get);
+const nativeDelete = call.bind(Reflect.get(Map.prototype, 'delete'));
+
+type Write = (map: Stored['counts']) => unknown;
+
+/** Runs `write` in a method that looks native, as those of core-js do. */
+function outcomeOfPolyfill(write: Write) {
+  function polyfill(this: Stored['counts']) {
+    write(this);
+    return nativeSize(this);
+  }
+  polyfill.toString = () => 'function polyfill() { [native code] }';
+  addMethod(Map.prototype, 'polyfill', polyfill);
+  return outcomeOf(({ counts }) => polyfill.call(counts));
+}
+
+test.each<Write>([
+  (map) => map.set('a', 2),
+  (map) => map.set('b', { n: 1 }).set('c', 3),
+  (map) => map.delete('a') && map.set('b', 2).set('a', 1),
+  (map) => map.clear(),
+])('through `call`, a polyfill writes with %s', async (write) => {
+  const expected = new Map<unknown, unknown>([['a', 1]]);
+  write(expected);
+  const { result, counts } = await outcomeOfPolyfill(write);
+  expect([result, ...counts]).toEqual([expected.size, ...expected]);
+});
+
+test("a polyfill's write with a bound built-in method fails", async () => {
+  const outcome = outcomeOfPolyfill((map) => nativeDelete(map.set('b', 2), 'a'));
+  await expect(outcome).rejects.toThrow('state.counts cannot be changed with polyfill');
+});
+
+test('a generator that an added method returns can write', async () => {
+  addMethod(Set.prototype, 'drain', function* (this: Set<unknown>) {
+    for (const item of this) if (this.delete(item)) yield item;
+  });
+  const { result, tags } = await outcomeOf((state) => [...(invoke(state.tags, 'drain') as [])]);
+  expect([result, tags.size]).toEqual([['x', 'y'], 0]);
+});
+
+test('a closure that an added method returns can write', async () => {
+  addMethod(Set.prototype, 'adder', function (this: Set<unknown>) {
+    return (item: unknown) => this.add(item).size;
+  });
+  const { result, tags } = await outcomeOf((state) =>
+    (invoke(state.tags, 'adder') as (item: unknown) => number)('z'),
+  );
+  expect([result, ...tags]).toEqual([3, 'x', 'y', 'z']);
+});
+
+test('what an added method builds around its `this` can be stored and returned', async () => {
+  addMethod(Set.prototype, 'boxed', function (this: Set<unknown>) {
+    return { items: this };
+  });
+  const { result, kept } = await outcomeOf((state) => {
+    state.kept = invoke(state.tags, 'boxed');
+    return invoke(state.tags, 'boxed');
+  });
+  const expected = { items: new Set(['x', 'y']) };
+  expect([result, kept]).toEqual([expected, expected]);
+});

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { npmInstall, run, versionsOf } from '@rsl/fixtures/node/popular-packages.ts';
-import { type AppMachine, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { type AppMachine, type Files, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { testMachine } from '@rsl/node';
 import { expect, test } from 'vitest';
 
@@ -118,21 +118,25 @@ const source = `
     queries: { read: compare },
   });`;
 
-test('libraries give the same answers for stored and plain values, wherever they run', async () => {
-  const app = new TestApp();
+/** Installs the packages beside `files`, and loads machine.js without Vitest's loader. */
+async function installMachine(app: TestApp, packages: object, files: Files): Promise<AppMachine> {
   const folder = join(app.folder, 'app');
-  const manifest = JSON.stringify({ type: 'module', dependencies });
-  // The polyfills load after RSL has first seen the built-in methods.
-  const first = `import { defineMachine } from '@rsl/node';
-    defineMachine({ state: () => ({}), commands: { ping() {} } });`;
-  app.write({ 'package.json': manifest, 'machine.js': source, 'first-machine.js': first }, folder);
+  const manifest = JSON.stringify({ type: 'module', dependencies: packages });
+  app.write({ 'package.json': manifest, ...files }, folder);
   await run(folder, 'npm', ...npmInstall);
   const load = createRequire(join(folder, 'x.js'))('../import.cjs') as (
     url: string,
-  ) => Promise<never>;
-  const { machine }: { machine: AppMachine } = await load(
-    pathToFileURL(join(folder, 'machine.js')).href,
-  );
+  ) => Promise<{ machine: AppMachine }>;
+  return (await load(pathToFileURL(join(folder, 'machine.js')).href)).machine;
+}
+
+test('libraries give the same answers for stored and plain values, wherever they run', async () => {
+  const app = new TestApp();
+  // The polyfills load after RSL has first seen the built-in methods.
+  const first = `import { defineMachine } from '@rsl/node';
+    defineMachine({ state: () => ({}), commands: { ping() {} } });`;
+  const files = { 'machine.js': source, 'first-machine.js': first };
+  const machine = await installMachine(app, dependencies, files);
   const places = { node: await app.startMachine(machine), testMachine: await testMachine(machine) };
   for (const [place, { commands, queries }] of Object.entries(places))
     for (const [index, expression] of expressions.entries()) {
@@ -144,4 +148,49 @@ test('libraries give the same answers for stored and plain values, wherever they
         expect.soft(answerCount, `${expression} in ${place}`).toBeGreaterThan(0);
       }
     }
+});
+
+const refusedWrites = [
+  "map.upsert('a', (n) => n + 1, () => 0)",
+  "map.emplace('b', { insert: () => 2 })",
+  "map.update('a', (n) => n + 1)",
+  "map.merge([['b', 2]])",
+  "map.deleteAll('a')",
+  'set.addAll(2, 3)',
+  'set.deleteAll(1)',
+  'Set.prototype.deleteAll.call(set, 1)',
+];
+const upserts = [
+  "upsert(map, 'a', (n) => n + 1, () => 0)",
+  "Map.prototype.upsert.call(map, 'b', (n) => n + 1, () => 0)",
+];
+
+const writerSource = `
+  import { defineMachine } from '@rsl/node';
+  import 'core-js/full/map/index.js';
+  import 'core-js/full/set/index.js';
+  import upsert from 'core-js/full/map/upsert.js';
+
+  const writes = [${[...refusedWrites, ...upserts].map((write) => `({ map, set }) => ${write}`).join(',\n')}];
+
+  export const machine = defineMachine({
+    module: import.meta.url,
+    state: () => ({ map: new Map([['a', 1]]), set: new Set([1]) }),
+    commands: { run: (state, index) => void writes[index](state) },
+    queries: { read: ({ map, set }) => [[...map], [...set]] },
+  });`;
+
+test("core-js's non-standard writes work, or fail with advice and change nothing", async () => {
+  const app = new TestApp();
+  const packages = { 'core-js': dependencies['core-js'] };
+  const machine = await installMachine(app, packages, { 'machine.js': writerSource });
+  const { commands, queries } = await app.startMachine(machine);
+  for (const [index, write] of refusedWrites.entries()) {
+    await expect(commands.run(index), write).rejects.toThrow(
+      /cannot be changed with \w+; use (set|add) and delete/,
+    );
+    expect(await queries.read(), write).toEqual([[['a', 1]], [1]]);
+  }
+  for (const index of upserts.keys()) await commands.run(refusedWrites.length + index);
+  expect(await queries.read()).toEqual([Object.entries({ a: 2, b: 0 }), [1]]);
 });
