@@ -8,7 +8,9 @@ import { running } from './view-rules.ts';
 import type { View } from './view.ts';
 
 type Collection = Map<unknown, unknown> | Set<unknown>;
-type Method = (...args: unknown[]) => unknown;
+
+const invoke = (owner: object, name: string, self: object, args: unknown[]): unknown =>
+  Reflect.apply(Reflect.get(owner, name) as CallableFunction, self, args);
 
 const itemsOf = (collection: Collection): unknown[] => [
   ...collection.keys(),
@@ -17,22 +19,33 @@ const itemsOf = (collection: Collection): unknown[] => [
 
 const targetsOfCopies = new WeakMap<object, readonly object[]>();
 
+const forwardedWrite = (base: object, name: string) =>
+  function (this: Collection, ...args: unknown[]): unknown {
+    for (const target of targetsOfCopies.get(this) ?? []) invoke(target, name, target, args);
+    return invoke(base, name, this, args);
+  };
+
+/** Forwards only the result, so that a function that computes it runs once. */
+const forwardedInsertion = (base: object, name: string) =>
+  function (this: Map<unknown, unknown>, key: unknown, source: unknown): unknown {
+    const isNew = !this.has(key);
+    const value = invoke(base, name, this, [key, source]);
+    if (isNew) this.set(key, value);
+    return value;
+  };
+
 /** The result is frozen, because all copies share it, and a caller's key can lead to it. */
-function createForwarder(base: object, putKey: string): object {
+function createForwarder(base: object, putName: string, insertionNames: string[] = []): object {
   const prototype = Object.create(base, { ['__proto__']: { value: base } }) as object;
-  for (const key of [putKey, 'delete', 'clear']) {
-    const value = Object.freeze(function (this: object, ...args: unknown[]): unknown {
-      for (const target of targetsOfCopies.get(this) ?? [])
-        Reflect.apply(Reflect.get(target, key) as Method, target, args);
-      return Reflect.apply(Reflect.get(base, key) as Method, this, args);
-    });
-    Object.defineProperty(prototype, key, { value });
-  }
+  const define = (name: string, method: object): unknown =>
+    Object.defineProperty(prototype, name, { value: Object.freeze(method) });
+  for (const name of [putName, 'delete', 'clear']) define(name, forwardedWrite(base, name));
+  for (const name of insertionNames) if (name in base) define(name, forwardedInsertion(base, name));
   addSubtype(Object.freeze(prototype), base);
   return prototype;
 }
 
-const mapForwarder = createForwarder(Map.prototype, 'set');
+const mapForwarder = createForwarder(Map.prototype, 'set', ['getOrInsert', 'getOrInsertComputed']);
 const setForwarder = createForwarder(Set.prototype, 'add');
 
 /** Makes each basic method that writes to `copy` write to `targets` first. */

@@ -303,7 +303,9 @@ function createFallback(base: object): object {
         running.rules === 'earlier-copy'
           ? Object.hasOwn(operations, key)
           : isOperation(key, base === Map.prototype);
-      if (isBasic) return methodOf(operations[key as string] as Operation);
+      // This alias adds its second argument to the checksum, as in released logs.
+      const isAlias = key === 'set' && value === Reflect.get(base, 'add');
+      if (isBasic || isAlias) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]): unknown {
         // Released logs hold the writes of such a method, as of a `set` that was added to `Set`.
         if (Object.hasOwn(operations, key)) return value.call(this, ...args);

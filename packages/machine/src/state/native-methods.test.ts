@@ -120,7 +120,7 @@ test("a wrapper of a map's `set` may be named `add`", async () => {
   expect(Object.fromEntries(counts)).toEqual({ a: 1, b: 2 });
 });
 
-const nativeSize = call.bind(Object.getOwnPropertyDescriptor(Map.prototype, 'size')?.get);
+const nativeSize = (map: object) => Reflect.get(Map.prototype, 'size', map);
 const nativeDelete = call.bind(Reflect.get(Map.prototype, 'delete'));
 
 type Write = (map: Stored['counts']) => unknown;
@@ -141,6 +141,7 @@ test.each<Write>([
   (map) => map.set('b', { n: 1 }).set('c', 3),
   (map) => map.delete('a') && map.set('b', 2).set('a', 1),
   (map) => map.clear(),
+  (map) => [invoke(map, 'getOrInsert', 'a', 2), invoke(map, 'getOrInsert', 'b', 2)],
 ])('through `call`, a polyfill writes with %s', async (write) => {
   const expected = new Map<unknown, unknown>([['a', 1]]);
   write(expected);
@@ -169,6 +170,26 @@ test('a closure that an added method returns can write', async () => {
     (invoke(state.tags, 'adder') as (item: unknown) => number)('z'),
   );
   expect([result, ...tags]).toEqual([3, 'x', 'y', 'z']);
+});
+
+test('such a closure computes a missing value once', async () => {
+  let count = 0;
+  addMethod(Map.prototype, 'inserter', function (this: object) {
+    return (key: unknown) => invoke(this, 'getOrInsertComputed', key, () => (count += 10));
+  });
+  const { result, counts } = await outcomeOf((state) =>
+    ['a', 'b', 'b'].map(invoke(state.counts, 'inserter') as (key: unknown) => unknown),
+  );
+  expect([result, Object.fromEntries(counts)]).toEqual([[1, 10, 10], { a: 1, b: 10 }]);
+});
+
+test("through `call`, core-js's `upsert` gets the stored map itself", async () => {
+  function upsert(this: object, map: object) {
+    return this === map;
+  }
+  upsert.toString = () => 'function upsert() { [native code] }';
+  addMethod(Map.prototype, 'upsert', upsert);
+  expect((await outcomeOf(({ counts }) => upsert.call(counts, counts))).result).toBe(true);
 });
 
 test('what an added method builds around its `this` can be stored and returned', async () => {

@@ -4,7 +4,7 @@
  * the process. So this adapts only what gives a method another `this`: `call`, `apply`, `bind` and
  * `Reflect.apply`.
  *
- * The methods of core-js count as built in: they look native, and read the native entries. A
+ * Most methods of core-js count as built in: they look native, and read the native entries. A
  * wrapper of a basic method, such as `has`, also counts as built in, and does not run for a view.
  * Through `call`, any other added method gets the view itself, on which it can also write.
  */
@@ -33,6 +33,12 @@ function createAdapter(native: Method, key: string, isInstance: (value: unknown)
   });
 }
 
+/**
+ * These methods of core-js get the view itself, as in released logs: a copy would take time and
+ * change the checksum. If one adds a native entry instead, the call fails.
+ */
+const writers = new Set(['addAll', 'emplace', 'merge', 'update', 'updateOrInsert', 'upsert']);
+
 const countKeys = (): number => ownKeys(Map.prototype).length + ownKeys(Set.prototype).length;
 let keyCount = 0;
 let hasSameMethods = (): boolean => false;
@@ -50,7 +56,8 @@ export function adaptNativeMethods(): void {
     for (const key of Object.getOwnPropertyNames(prototype)) {
       const { get, value = get } = descriptorOf(prototype, key) as Record<string, unknown>;
       if (typeof value !== 'function' || key === 'constructor' || adapters.has(value)) continue;
-      if (!isOperation(key, prototype === Map.prototype) && !looksNative(value)) continue;
+      const isBuiltIn = isOperation(key, prototype === Map.prototype) || looksNative(value);
+      if (!isBuiltIn || writers.has(key)) continue;
       for (const [name, invoke] of Object.entries(invokers))
         Reflect.defineProperty(value, name, { __proto__: null, value: invoke } as object);
       adapters.set(value, createAdapter(value as Method, key, isInstance));

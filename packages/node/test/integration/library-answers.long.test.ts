@@ -160,10 +160,15 @@ const refusedWrites = [
   'set.deleteAll(1)',
   'Set.prototype.deleteAll.call(set, 1)',
 ];
-const upserts = [
+const acceptedWrites = [
   "upsert(map, 'a', (n) => n + 1, () => 0)",
   "Map.prototype.upsert.call(map, 'b', (n) => n + 1, () => 0)",
+  "Map.prototype.update.call(map, 'a', (n) => n + 1)",
+  "Map.prototype.emplace.call(map, 'c', { insert: () => 4 })",
+  "Map.prototype.merge.call(map, [['d', 5]])",
+  'Set.prototype.addAll.call(set, 2)',
 ];
+const allWrites = [...refusedWrites, ...acceptedWrites];
 
 const writerSource = `
   import { defineMachine } from '@rsl/node';
@@ -171,7 +176,7 @@ const writerSource = `
   import 'core-js/full/set/index.js';
   import upsert from 'core-js/full/map/upsert.js';
 
-  const writes = [${[...refusedWrites, ...upserts].map((write) => `({ map, set }) => ${write}`).join(',\n')}];
+  const writes = [${allWrites.map((write) => `({ map, set }) => ${write}`).join(',\n')}];
 
   export const machine = defineMachine({
     module: import.meta.url,
@@ -191,6 +196,6 @@ test("core-js's non-standard writes work, or fail with advice and change nothing
     );
     expect(await queries.read(), write).toEqual([[['a', 1]], [1]]);
   }
-  for (const index of upserts.keys()) await commands.run(refusedWrites.length + index);
-  expect(await queries.read()).toEqual([Object.entries({ a: 2, b: 0 }), [1]]);
+  for (const index of acceptedWrites.keys()) await commands.run(refusedWrites.length + index);
+  expect(await queries.read()).toEqual([Object.entries({ a: 3, b: 0, c: 4, d: 5 }), [1, 2]]);
 });
