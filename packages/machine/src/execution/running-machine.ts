@@ -33,7 +33,7 @@ import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from './machine-releases.ts';
 import { type ReleaseCopies, versionOf } from '../releases/release-copies.ts';
-import { adaptNativeMethods } from '../state/native-methods.ts';
+import { adaptNativeMethods } from '../state/collections/native-methods.ts';
 import { ReadSets } from '../state/read-sets.ts';
 import { Tracker } from '../state/tracker.ts';
 import { StoreTransactions, type Transactions } from '../state/transactions.ts';

@@ -25,7 +25,7 @@ import { withReflectionGuards } from '../guards/frozen-objects.ts';
 import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import { copyDate } from '../guards/guarded-date.ts';
-import { adaptNativeMethods } from '../state/native-methods.ts';
+import { adaptNativeMethods } from '../state/collections/native-methods.ts';
 import { running } from '../state/view-rules.ts';
 
 const realRandom = Math.random;

@@ -3,7 +3,11 @@
  * guarded globals of its own, and needs few patches. A module that Node has imported has none.
  */
 import nodeCrypto from 'node:crypto';
-import { adaptApply, adaptBind, adaptReplacedMethods } from '../state/native-methods.ts';
+import {
+  adaptApply,
+  adaptBind,
+  adaptReplacedMethods,
+} from '../state/collections/native-methods.ts';
 import { noteBuiltIns, restoreBuiltIns } from '../guards/built-ins.ts';
 import { adaptDateTables, restoreDateTables } from '../guards/date-tables.ts';
 import { guardRandom, readExternalRandom } from '../guards/determinism.ts';

@@ -7,7 +7,7 @@ import assert from 'node:assert';
 import { syncBuiltinESMExports } from 'node:module';
 import util, { types } from 'node:util';
 import v8 from 'node:v8';
-import { adaptNativeMethods } from '../state/native-methods.ts';
+import { adaptNativeMethods } from '../state/collections/native-methods.ts';
 import { running } from '../state/view-rules.ts';
 import { isObject } from '../values/contents.ts';
 import { typeOf, withoutSubtype } from '../values/object-types.ts';

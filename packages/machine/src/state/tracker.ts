@@ -20,7 +20,7 @@ import { ArrayView, forgetIndexedArrays } from './array-view.ts';
 import { CallMeter, costBytes, costOfItems, costOfView } from './call-meter.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix, mixLeaf, mixPlaced, mixPrimitive } from './checksum.ts';
-import { CollectionView } from './collection-view.ts';
+import { CollectionView } from './collections/collection-view.ts';
 import { DeferredViews } from './deferred-views.ts';
 import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
 import { LoggerReads } from './logger-reads.ts';

@@ -2,10 +2,10 @@
  * Runs a method that a view of a map or set lacks, such as `union` or one of a polyfill. The method
  * may read the native entries, so it gets a copy, whose own methods pass writes on to the view.
  */
-import { addSubtype } from '../values/object-types.ts';
-import { tags } from '../values/tokens.ts';
-import { running } from './view-rules.ts';
-import type { View } from './view.ts';
+import { addSubtype } from '../../values/object-types.ts';
+import { tags } from '../../values/tokens.ts';
+import { running } from '../view-rules.ts';
+import type { View } from '../view.ts';
 
 type Collection = Map<unknown, unknown> | Set<unknown>;
 

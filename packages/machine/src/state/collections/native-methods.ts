@@ -9,11 +9,11 @@
  * Through `call`, any other added method gets the view itself, on which it can also write.
  */
 import { types } from 'node:util';
-import { isTopLevel } from '../guards/determinism.ts';
-import { compileSameMethods, descriptorOf, looksNative } from '../guards/same-methods.ts';
+import { isTopLevel } from '../../guards/determinism.ts';
+import { compileSameMethods, descriptorOf, looksNative } from '../../guards/same-methods.ts';
 import { callOnView, CollectionView, isOperation } from './collection-view.ts';
-import { running } from './view-rules.ts';
-import { viewOf } from './view.ts';
+import { running } from '../view-rules.ts';
+import { viewOf } from '../view.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 

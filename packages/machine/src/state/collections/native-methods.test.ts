@@ -1,9 +1,9 @@
 /** Tests the lasting adapters of `Map` and `Set` against other code that changes those classes. */
 import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { defineMachine } from '../define-machine.ts';
-import { CopyGuards } from '../patches/copy-guards.ts';
-import { withPatchedGlobals } from '../patches/global-patches.ts';
+import { defineMachine } from '../../define-machine.ts';
+import { CopyGuards } from '../../patches/copy-guards.ts';
+import { withPatchedGlobals } from '../../patches/global-patches.ts';
 import { adaptNativeMethods } from './native-methods.ts';
 
 test('a wrapper of a built-in method, as a profiler installs, can call the original', () => {

@@ -4,16 +4,16 @@
  * subclass from comparisons.
  */
 import { RslError } from '@rsl/core';
-import { chargeScan } from '../guards/early-steps.ts';
-import { framesBelow } from '../guards/call-sites.ts';
-import { type Contents, isObject, viewKey } from '../values/contents.ts';
-import { addSubtype } from '../values/object-types.ts';
-import { tags } from '../values/tokens.ts';
+import { chargeScan } from '../../guards/early-steps.ts';
+import { framesBelow } from '../../guards/call-sites.ts';
+import { type Contents, isObject, viewKey } from '../../values/contents.ts';
+import { addSubtype } from '../../values/object-types.ts';
+import { tags } from '../../values/tokens.ts';
 import { callOnCopy } from './added-methods.ts';
-import { Cell, createTable } from './cell.ts';
-import { mix } from './checksum.ts';
-import type { Table } from './table.ts';
-import { running } from './view-rules.ts';
+import { Cell, createTable } from '../cell.ts';
+import { mix } from '../checksum.ts';
+import type { Table } from '../table.ts';
+import { running } from '../view-rules.ts';
 import {
   allKeys,
   clearing,
@@ -25,7 +25,7 @@ import {
   View,
   ViewIterator,
   type ViewOwner,
-} from './view.ts';
+} from '../view.ts';
 
 type Part = 'keys' | 'values' | 'entries';
 
