@@ -307,7 +307,7 @@ function createFallback(base: object): object {
       const isAlias = key === 'set' && value === Reflect.get(base, 'add');
       if (isBasic || isAlias) return methodOf(operations[key as string] as Operation);
       return function (this: Stored, ...args: unknown[]): unknown {
-        // Released logs hold the writes of such a method, as of a `set` that was added to `Set`.
+        // An added `Set.prototype.set` may write, as in released logs, so it gets the view itself.
         if (Object.hasOwn(operations, key)) return value.call(this, ...args);
         return callOnCopy(this[viewKey], key, value, args, /* mayWrite */ false);
       };
